@@ -15,6 +15,7 @@ const FILES = [
   "messages_cache.ts",
   "messages_group.ts",
   "messages_job.ts",
+  "messages_job_dependencies.ts",
   "messages_job_finished.ts",
   "messages_job_steps.ts",
   "messages_job_wait.ts",

@@ -67,6 +67,11 @@ export { invariant } from "./core_error.ts";
 export type { NewJob } from "./queue/jobs/add_jobs.ts";
 export { type JobEnvironment, jobEnvironment } from "./queue/shared/job_environment.ts";
 export { NEVER_MS, type TickRule } from "./queue/journal/job_format.ts";
+export { bytesOf as dependencyBytes, type DependencyView } from "./queue/jobs/job_dependencies.ts";
+export {
+  DEPENDENCY_STATES,
+  type Table as DependencyTable,
+} from "./queue/journal/stored_dependencies.ts";
 export type { Selected } from "./queue/jobs/finished_jobs.ts";
 export type { JobReference, JobView } from "./queue/jobs/job_queries.ts";
 export { isNamedIn, stampIn, StampKind } from "./queue/journal/job_stamp.ts";

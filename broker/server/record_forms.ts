@@ -23,6 +23,7 @@ export const RECORD_FORMS = [
   "deno_job_options",
   "deno_key_slots",
   "deno_schedule_runs",
+  "deno_job_dependencies",
   "deno_counter_expiry",
   "deno_group_settings",
 ] as const;

@@ -4,6 +4,7 @@
 import type { JobContent, Message } from "@felix/wire";
 import { clearKeys, listKeys, reportUsage, touchKey } from "./caches/cache_shard_requests.ts";
 import * as claims from "./queues/claim_requests.ts";
+import * as dependencies from "./queues/dependency_requests.ts";
 import * as finished from "./queues/finished_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
 import { joinGroup, settingsBytes, updateGroup } from "./queues/group_settings.ts";
@@ -123,6 +124,14 @@ export const REQUESTS: RequestTable = {
   },
   "deno.job_wake": { ...RUN_STEPS, createsNoGroup: true, handle: steps.wake },
   "deno.job_hold": { ...PRODUCE, createsNoGroup: true, bytes: LIST.bytes, handle: steps.hold },
+  "deno.dependency_write": {
+    ...PRODUCE,
+    feature: "deno_job_dependencies",
+    bytes: dependencies.writeBytes,
+    handle: dependencies.write,
+  },
+  "deno.dependency_read": { ...LIST, handle: dependencies.read },
+  "deno.dependency_scan": { ...LIST, handle: dependencies.scan },
   "deno.queue_events": { ...LIST, waits: true, handle: steps.events },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },

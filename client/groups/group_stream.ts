@@ -5,6 +5,7 @@
 import { decodeMessage } from "@felix/wire";
 import type {
   CacheOkMessage,
+  DependencyPageMessage,
   GroupExtendedMessage,
   GroupRecordsMessage,
   JobAddedMessage,
@@ -61,6 +62,7 @@ export interface StreamRequest {
 /** A response to a `StreamRequest`. */
 export type GroupAnswer =
   | CacheOkMessage
+  | DependencyPageMessage
   | GroupExtendedMessage
   | GroupRecordsMessage
   | JobAddedMessage
@@ -220,6 +222,7 @@ export class GroupStream implements ChannelUser {
       case "cache_ok":
       case "group_extended":
       case "group_records":
+      case "deno.dependency_page":
       case "deno.job_added":
       case "deno.job_page":
       case "deno.job_reported":

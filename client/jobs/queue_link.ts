@@ -25,6 +25,9 @@ const RETRY_MS = 250;
 
 /** Each request's response and effect, and whether it may share the stream of the queue's acks. */
 const REQUESTS = {
+  "deno.dependency_read": ["deno.dependency_page", "read", "pipelined"],
+  "deno.dependency_scan": ["deno.dependency_survey", "read"],
+  "deno.dependency_write": ["deno.dependency_page", "repeatable", "pipelined"],
   "deno.job_cancel": ["deno.job_changed", "repeatable"],
   "deno.job_cancel_many": ["deno.jobs_cancelled", "repeatable"],
   "deno.job_finished": ["deno.job_offsets", "read"],

@@ -52,6 +52,7 @@ const FROM_THE_START = [
   "deno_job_options",
   "deno_key_slots",
   "deno_schedule_runs",
+  "deno_job_dependencies",
   "deno_counter_expiry",
   "deno_group_settings",
   "deno_http_log_ids",

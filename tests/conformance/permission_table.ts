@@ -29,6 +29,7 @@ export const PERMISSIONS: readonly PermissionRow[] = [
       "commit": "commit",
       "add jobs, replace any delayed job, await own requests and send values":
         "deno.job_add deno.job_add_strict deno.job_hold deno.job_send",
+      "change the dependencies of a BullMQ parent": "deno.dependency_write",
       "set, run and delete schedules":
         `deno.schedule_put deno.schedule_set deno.schedule_set_strict deno.schedule_upsert
         deno.schedule_promote deno.schedule_delete`,
@@ -49,7 +50,7 @@ export const PERMISSIONS: readonly PermissionRow[] = [
         "group_describe deno.queue_describe deno.queue_list deno.kafka_ends",
       "read jobs, results, events, dead letters and schedules":
         `deno.job_get deno.job_list deno.job_finished deno.job_wait deno.queue_events
-        group_dead_letters deno.schedule_list`,
+        group_dead_letters deno.schedule_list deno.dependency_read deno.dependency_scan`,
     },
   },
   {

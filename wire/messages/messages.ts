@@ -139,6 +139,13 @@ import type {
   JobRetryMessage,
 } from "./messages_job_finished.ts";
 import type {
+  DependencyPageMessage,
+  DependencyReadMessage,
+  DependencyScanMessage,
+  DependencySurveyMessage,
+  DependencyWriteMessage,
+} from "./messages_job_dependencies.ts";
+import type {
   JobCancelManyMessage,
   JobHoldMessage,
   JobParkMessage,
@@ -312,6 +319,11 @@ export type Message =
   | JobRemoveMessage
   | JobRetryMessage
   | JobReportedMessage
+  | DependencyPageMessage
+  | DependencyReadMessage
+  | DependencyScanMessage
+  | DependencySurveyMessage
+  | DependencyWriteMessage
   | JobReportMessage
   | QueueEventsMessage
   | QueueEventPageMessage

@@ -517,6 +517,10 @@ export interface QueueInfoMessage extends WithRequestId {
   readonly has_options?: boolean;
   /** Whether one write decides a `deno.schedule_upsert` and its run. */
   readonly stores_runs?: boolean;
+  /** Whether the brokers have `deno_job_dependencies`. */
+  readonly has_dependencies?: boolean;
+  /** Changes whenever a job of the shard ends, and at other times. */
+  readonly revision?: bigint;
   /** The deliveries that count against the rate of the group or of its polls; absent: 0. */
   readonly rate_used?: number;
   /** With `rate_used`: the time until the oldest of those deliveries stops counting. */

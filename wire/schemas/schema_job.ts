@@ -202,6 +202,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("by_priority", list(U64)),
     optional("has_options", BOOL),
     optional("stores_runs", BOOL),
+    optional("has_dependencies", BOOL),
+    optional("revision", U64),
     optional("rate_used", U32),
     optional("rate_left_ms", U32),
     optional("throttled_ms", U32),

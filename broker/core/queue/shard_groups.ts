@@ -9,6 +9,7 @@ import { FinishedJobs } from "./jobs/finished_jobs.ts";
 import { JobActions } from "./actions/job_actions.ts";
 import type { QueueSettings } from "./journal/job_format.ts";
 import { JobHistory } from "./journal/job_history.ts";
+import { JobDependencies } from "./jobs/job_dependencies.ts";
 import { JobQueries } from "./jobs/job_queries.ts";
 import { ScheduleUpserts } from "./jobs/schedule_upserts.ts";
 import { ShardJobs } from "./jobs/shard_jobs.ts";
@@ -66,6 +67,7 @@ export class ShardGroups {
   readonly actions: JobActions;
   readonly upserts: ScheduleUpserts;
   readonly finished: FinishedJobs;
+  readonly dependencies: JobDependencies;
   readonly configs: GroupConfigs;
   readonly #on: GroupShard;
   /** The groups in memory by name, least recently used first. */
@@ -87,6 +89,7 @@ export class ShardGroups {
         await this.#expireDead();
         await this.#findOldest();
         await this.upserts.completeAll();
+        await this.dependencies.sweep();
       },
     });
     const expire = (group: Group, offset: number) => this.actions.expire(group, offset);
@@ -94,6 +97,8 @@ export class ShardGroups {
     this.finished = new FinishedJobs(on);
     this.actions = new JobActions(on, this.jobs, this.queries, this.finished);
     this.upserts = new ScheduleUpserts(on, this.jobs, (jobs) => this.actions.cancelUnstarted(jobs));
+    const unpark = (group: Group, offset: number) => this.actions.unpark(group, offset);
+    this.dependencies = new JobDependencies(on, this.jobs, this.queries, unpark);
     this.configs = new GroupConfigs(on.journal, this.jobs);
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {

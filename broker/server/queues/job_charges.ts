@@ -1,10 +1,11 @@
 // Charges job requests to the quotas (spec/semantics.md §10.1). Rule: a request costs the bytes
 // that it makes the broker write, including the stored data that it has written again.
 
-import type { JobContent, Message } from "@felix/wire";
+import { JOB_LIMITS, type JobContent, type Message } from "@felix/wire";
 import type { ClientQuota } from "../quotas/client_quota.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall } from "../request_types.ts";
+import { writeBytes } from "./dependency_requests.ts";
 
 /** A request that adds no `records` only replaces data, so the quota of stored bytes allows it. */
 type Cost = readonly [records: number, bytes: number];
@@ -48,6 +49,14 @@ function costOf(request: Message, { groups, shard }: JournalCall): Cost {
     }
     case "deno.job_report":
       return [request.data ? 1 : 0, request.progress.length + (request.data?.length ?? 0)];
+    case "deno.dependency_write": {
+      // Each dependency has already counted as a record in its own queue.
+      const table = groups.dependencies.find(request.group, request.table);
+      const adds = request.changes.some(({ source, id, value }) =>
+        !table?.byName.get(source)?.has(id) || (value?.length ?? 0) > JOB_LIMITS.resultBytes
+      );
+      return [Number(adds), writeBytes(request)];
+    }
     case "deno.job_send": {
       // A sender asks every shard, and pays where the job is.
       const isHere = request.offset !== undefined || ledger.mayKnow(request.id);

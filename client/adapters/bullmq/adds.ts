@@ -8,7 +8,7 @@ import { META_HEADER } from "../../jobs/job_meta.ts";
 import type { QueueLink } from "../../jobs/queue_link.ts";
 import type { JobOptions } from "../../jobs/queue_types.ts";
 import { blocksOf } from "../../publish/record_blocks.ts";
-import { type JobOpts, type NewJob, noLateChildren, unsupported } from "./bullmq_types.ts";
+import { type JobOpts, type NewJob, unsupported } from "./bullmq_types.ts";
 import * as format from "./job_format.ts";
 import { nativePriority } from "./priorities.ts";
 import { mapBounded, type Reference, referenceOf, type SharedQueue } from "./shared_queue.ts";
@@ -34,6 +34,20 @@ export type OnAdded = (index: number, id: string) => void;
 /** Prepares the id of a removed job for a new job. */
 export type FreeId = (queue: SharedQueue, removed: JobEntry) => Promise<void>;
 
+/** See `LateChildren`. */
+interface Joining {
+  prepare(parent: NonNullable<JobOpts["parent"]>): Promise<string>;
+  added(queue: SharedQueue, header: format.Header): Promise<void>;
+  repeated(queue: SharedQueue, wanted: format.Header, entry: JobEntry | undefined): Promise<void>;
+  count(): Promise<void>;
+}
+
+/** What adds need from flows. */
+interface Parents {
+  readonly freeId: FreeId;
+  lateChildren(): Joining;
+}
+
 /** How one job is added. */
 interface Plan {
   readonly job: NewJob;
@@ -52,7 +66,9 @@ export function jobContent(
   options: JobOptions = {},
 ): JobContent {
   const { name, opts: { attempts = 0, priority, lifo, parent } } = header;
-  if (parent && header.flow === undefined) noLateChildren();
+  if (parent && header.flow === undefined) {
+    unsupported("the option parent here", "add the child with `add` or a `FlowProducer`");
+  }
   if (lifo) unsupported("lifo", "use priorities");
   // Redis puts a parent whose children have finished before the jobs that wait.
   const isFirst = header.isUrgent || (header.waits === false && !priority && !header.opts.delay);
@@ -76,13 +92,13 @@ export function jobContent(
 
 export class Adds {
   readonly #queue: SharedQueue;
-  readonly #freeId: FreeId;
+  readonly #parents: Parents;
   /** Resolves when the last call that waits for lookups has sent its jobs. */
   #turn: Promise<unknown> | null = null;
 
-  constructor(queue: SharedQueue, freeId: FreeId) {
+  constructor(queue: SharedQueue, parents: Parents) {
     this.#queue = queue;
-    this.#freeId = freeId;
+    this.#parents = parents;
   }
 
   /** Resolves to the jobs' ids. `onAdded` hears of each, also if a later part of the call fails. */
@@ -103,28 +119,42 @@ export class Adds {
 
   async #addPart(jobs: readonly JobToAdd[]): Promise<string[]> {
     const before = this.#turn;
-    if (before === null && jobs.every(({ job, jobId }) => !jobId && !job.opts.deduplication)) {
+    if (before === null && jobs.every(isPlain)) {
       return await this.#send(jobs.map(({ job }) => plainPlan(job)));
     }
-    const planned = mapBounded(jobs, (job) => this.#plan(job));
+    const late = this.#parents.lateChildren();
+    const planned = mapBounded(jobs, (job) => this.#plan(job, late));
     const turn = this.#turn = Promise.allSettled([before, planned]);
     await turn;
     // A later call must not overtake this one while it still awaits its plans.
-    const sent = planned.then((plans) => this.#send(plans));
+    const sent = planned.then((plans) => this.#send(plans, late));
     const end = (): unknown => this.#turn === turn && (this.#turn = null);
     planned.then(end, end);
-    return await sent;
+    const ids = await sent;
+    await late.count();
+    return ids;
   }
 
   /** Decides how to add a job; a text is the id of the job that takes its place. */
-  async #plan({ job, jobId }: JobToAdd): Promise<Plan | string> {
+  async #plan({ job, jobId }: JobToAdd, late: Joining): Promise<Plan | string> {
     const plan = plainPlan(job);
-    if (job.opts.deduplication) return await this.#deduplicated(plan, job.opts.deduplication);
-    if (!jobId) return plan;
-    const [id, last] = await Promise.all([format.felixId(jobId), this.#queue.find(jobId)]);
-    if (format.stateOf(last) !== "unknown") return jobId;
-    if (last?.offset !== undefined) await this.#freeId(this.#queue, last);
-    const header = id === jobId ? plan.header : { ...plan.header, id: jobId };
+    const { deduplication, parent } = job.opts;
+    if (deduplication) return await this.#deduplicated(plan, deduplication);
+    if (!jobId && !parent) return plan;
+    // A parent knows its children by their ids.
+    const own = jobId || crypto.randomUUID();
+    const [id, last, parentTable] = await Promise.all([
+      format.felixId(own),
+      jobId ? this.#queue.find(jobId) : undefined,
+      parent && late.prepare(parent),
+    ]);
+    let header = id === own ? plan.header : { ...plan.header, id: own };
+    if (parentTable) header = { ...header, id: own, flow: crypto.randomUUID(), parentTable };
+    if (format.stateOf(last) !== "unknown") {
+      if (parentTable) await late.repeated(this.#queue, header, last);
+      return own;
+    }
+    if (last?.offset !== undefined) await this.#parents.freeId(this.#queue, last);
     return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS } };
   }
 
@@ -156,7 +186,7 @@ export class Adds {
     };
   }
 
-  async #send(plans: readonly (Plan | string)[]): Promise<string[]> {
+  async #send(plans: readonly (Plan | string)[], late?: Joining): Promise<string[]> {
     const queue = this.#queue;
     const wanted = plans.filter((plan) => typeof plan !== "string");
     let contents: JobContent[] = [];
@@ -178,6 +208,9 @@ export class Adds {
       else {
         const { id } = contents[at]!;
         const { receipt } = placed[at++]!;
+        if (plan.header.parentTable && receipt.duplicate) {
+          await late?.repeated(queue, plan.header, await queue.entry({ id: id! }));
+        } else if (plan.header.parentTable) await late?.added(queue, plan.header);
         if (plan.replaced) await queue.ask("deno.job_cancel", referenceOf(plan.replaced));
         if (plan.options.replace && !plan.options.delayMs) {
           // Only a timer can replace a job, so this one is delayed for a moment.
@@ -216,6 +249,11 @@ export async function discard(queue: SharedQueue, entry: JobEntry): Promise<bool
   const offset = entry.offset ?? (await queue.entry(referenceOf(entry), true))?.offset;
   if (offset !== undefined) await queue.ask("deno.job_remove", { offsets: [offset] });
   return await cancel();
+}
+
+/** Whether a job can be added without a lookup. */
+function isPlain({ job: { opts }, jobId }: JobToAdd): boolean {
+  return !jobId && !opts.deduplication && !opts.parent;
 }
 
 /** The index of the first job that may replace an earlier one, which has to be stored by then. */

@@ -11,12 +11,20 @@ import { ErrorCode, jobError, rangeOf, unsupported } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
 import { Events } from "./events.ts";
-import type { FlowEntry } from "./flow_adds.ts";
-import { type Child, memberOf } from "./flow_format.ts";
-import { checkCompletable, childrenOfType, dependenciesOf, valuesOf } from "./flows.ts";
-import { Flows, type Pages } from "./flows.ts";
+import type { FlowEntry } from "./flows/flow_adds.ts";
+import { memberOf } from "./flows/flow_format.ts";
+import { byKey, checkCompletable, dependenciesOf, reasonOfChild } from "./flows/children.ts";
+import {
+  type Children,
+  type ChildType,
+  type Pages,
+  resultOfChild,
+  STATES,
+} from "./flows/children.ts";
+import { Flows } from "./flows/flows.ts";
 import { JobChanges } from "./job_changes.ts";
 import { deduplicatedId, headerOf, idOf, jsonOf, notesOf, stateOf } from "./job_format.ts";
+import { hasLateChildren } from "./job_format.ts";
 import { Lists } from "./lists.ts";
 import { Outcomes } from "./outcomes.ts";
 import { type RepeatOpts, Schedulers } from "./schedulers.ts";
@@ -93,7 +101,7 @@ export class Backend {
     this.#changes = new JobChanges(queue, this.#outlast);
     this.#claims = new Claims(queue, opts, this.#changes);
     this.#flows = new Flows(queue, (name, prefix) => this.forQueue(name, prefix).#queue);
-    this.#adds = new Adds(queue, this.#flows.freeId);
+    this.#adds = new Adds(queue, this.#flows);
     this.#outcomes = new Outcomes(
       queue,
       this.#claims,
@@ -219,36 +227,46 @@ export class Backend {
     return entries.map(({ jobId }) => [null, jobId]);
   }
 
-  async getProcessedChildrenValues(id: string): Promise<Record<string, string>> {
-    return valuesOf(await this.#children(id));
+  getProcessedChildrenValues(id: string): Promise<Record<string, string>> {
+    return this.#withChildren(id, async (all) => byKey(await all.scan("completed"), resultOfChild));
   }
 
-  async getDependencies(id: string, pages: Pages = {}): Promise<object> {
-    const { processed, unprocessed, ignored, failed } = pages;
-    return dependenciesOf(await this.#children(id), { processed, unprocessed, ignored, failed });
+  getIgnoredChildrenFailures(id: string): Promise<Record<string, string>> {
+    return this.#withChildren(id, async (all) => byKey(await all.scan("ignored"), reasonOfChild));
   }
 
-  async getDependencyCounts(id: string, types: string[]): Promise<number[]> {
-    const children = await this.#children(id);
-    return types.map((type) => childrenOfType(children, type).length);
+  getDependencies(id: string, pages: Pages = {}): Promise<object> {
+    return this.#withChildren(id, (all) => dependenciesOf(all, pages));
   }
 
-  async removeUnprocessedChildren(id: string): Promise<void> {
-    if ((await this.#children(id)).length === 0) return;
-    unsupported("removeUnprocessedChildren", "remove each child");
+  getDependencyCounts(id: string, types: ChildType[]): Promise<number[]> {
+    return this.#withChildren(id, (all) => types.map((type) => all.count(STATES[type])));
   }
 
-  async paginate(key: string): Promise<object> {
+  removeUnprocessedChildren(id: string): Promise<void> {
+    return this.#flows.removeUnprocessed(id);
+  }
+
+  paginate(key: string, { start = 0, end = -1, fetchJobs = false } = {}): Promise<object> {
     const id = key.slice(this.toKey("").length, key.lastIndexOf(":"));
-    if ((await this.#children(id)).length > 0) {
-      unsupported("queue.getDependencies", "use `job.getDependencies`");
-    }
-    return { cursor: "0", items: [], total: 0, jobs: [] };
+    return this.#flows.page(id, key.endsWith(":processed"), { start, end, fetchJobs });
+  }
+
+  moveToWaitingChildren(
+    id: string,
+    token: string,
+    { child }: { child?: JobOpts["parent"] } = {},
+  ): Promise<boolean> {
+    const call = { id, token, command: "moveToWaitingChildren" };
+    return this.#outcomes.awaitChildren(call, child && `${child.queue}:${child.id}`);
   }
 
   /** An outage must not fail a running parent. */
-  #children(id: string): Promise<Child[]> {
-    const read = () => this.#flows.children(id);
+  #withChildren<Result>(
+    id: string,
+    use: (children: Children) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const read = async () => await use(await this.#flows.children(id));
     return this.#queue.held.has(id) ? this.#outlast(read) : read();
   }
 
@@ -272,8 +290,9 @@ export class Backend {
     fetchNext: boolean,
   ): Promise<object> {
     const call = { id, token, fetchNext, command: "moveToFinished" };
-    if (this.#queue.held.get(id)?.[0]?.header.failure !== undefined) {
-      checkCompletable(id, await this.#children(id));
+    const held = this.#queue.held.get(id)?.[0];
+    if (held && (held.header.failure || held.header.isReleased || hasLateChildren(held.notes))) {
+      checkCompletable(id, await this.#withChildren(id, (all) => all));
     }
     const result = await this.#outcomes.complete(
       call,
@@ -336,7 +355,9 @@ export class Backend {
   /** The broker recovers stalled jobs; these are the ones that this worker has got since. */
   moveStalledJobsToWait(): Promise<string[]> {
     const { stopping } = this.#claims;
-    this.#flows.checkInTurn(stopping).catch((error) => stopping.aborted || this.#failed(error));
+    this.#flows.checks.runInTurn(stopping).catch((error) =>
+      stopping.aborted || this.#failed(error)
+    );
     return Promise.resolve(this.#claims.stalled.splice(0));
   }
 
@@ -430,7 +451,7 @@ export class Backend {
   ): Promise<void> {
     if (state !== "failed") noSecondRun();
     const { resetAttemptsMade: made = false, resetAttemptsStarted: started = false } = opts;
-    await this.#changes.retry(id, { made, started });
+    await this.#flows.retried([await this.#changes.retry(id, { made, started })]);
   }
 
   async remove(id: string, withChildren = true): Promise<number> {
@@ -438,8 +459,11 @@ export class Backend {
     if (await this.#schedulers.isNext(id, entry)) {
       throw jobError(ErrorCode.scheduled, id, "removeJob");
     }
-    if (headerOf(entry?.block).flow) return Number(await this.#flows.remove(entry!, withChildren));
-    return Number(entry === undefined || await discard(this.#queue, entry));
+    if (entry === undefined) return 1;
+    const isInFlow = headerOf(entry.block).flow || hasLateChildren(entry);
+    return Number(
+      await (isInFlow ? this.#flows.remove(entry, withChildren) : discard(this.#queue, entry)),
+    );
   }
 
   // Many jobs.
@@ -458,7 +482,7 @@ export class Backend {
 
   async retryFinishedJobs(state = "failed", _count?: number, beforeMs = Date.now()): Promise<0> {
     if (state !== "failed") noSecondRun();
-    await this.#lists.retryFailed(beforeMs);
+    await this.#flows.retried(await this.#lists.retryFailed(beforeMs));
     return 0;
   }
 
@@ -470,7 +494,7 @@ export class Backend {
 
   async drain(delayed: boolean): Promise<void> {
     await this.#lists.drain(delayed);
-    await this.#flows.check();
+    await this.#flows.checks.run();
   }
 
   async cleanJobsByState(state: string, timestamp: number, limit = 0): Promise<string[]> {
@@ -612,7 +636,7 @@ export class Backend {
   }
 
   // Calls for which there is nothing to do or to tell: the broker advances schedules, stores no
-  // events, and has no ignored children, metrics or names of connections.
+  // events, and has no metrics or names of connections.
 
   readonly setName = answer(() => undefined);
   readonly updateJobSchedulerNextMillis = answer(() => null);
@@ -622,13 +646,9 @@ export class Backend {
   /** BullMQ takes this error for "unknown". With an empty list, Bull Board warns "No workers". */
   readonly getClientList = answer(() => Promise.reject(new Error("ERR unknown command 'client'")));
   readonly getMetrics = answer(() => [[], [], 0]);
-  readonly getIgnoredChildrenFailures = answer(() => ({}));
 
   // Calls that are refused.
 
-  readonly moveToWaitingChildren = answer(() =>
-    unsupported("moveToWaitingChildren", "add the whole tree with a `FlowProducer`")
-  );
   readonly removeChildDependency = answer(() =>
     unsupported("removeChildDependency", "remove the child")
   );

@@ -18,6 +18,9 @@ export interface JobOpts {
   readonly jobId?: string;
   readonly parent?: { readonly id: string; readonly queue: string };
   readonly failParentOnFailure?: boolean;
+  readonly continueParentOnFailure?: boolean;
+  readonly ignoreDependencyOnFailure?: boolean;
+  readonly removeDependencyOnFailure?: boolean;
   readonly removeOnComplete?: KeepRule;
   readonly removeOnFail?: KeepRule;
   readonly stackTraceLimit?: number;
@@ -85,6 +88,7 @@ export const ErrorCode = {
   noLock: -2,
   notInState: -3,
   pendingChildren: -4,
+  noParent: -5,
   otherLock: -6,
   scheduled: -8,
   failedChildren: -9,
@@ -108,9 +112,16 @@ export function unsupported(feature: string, instead: string): never {
   throw new UnsupportedError({ message, operation: "bullmq", feature });
 }
 
-/** Refuses a child that is added apart from its parent. */
-export function noLateChildren(): never {
-  unsupported("the option parent", "add the whole tree with a `FlowProducer`");
+/** What to do about a call that needs tables of children. */
+export const TABLES =
+  "upgrade the brokers to 0.7.0, and in a cluster finalize deno_job_dependencies";
+
+/** Refuses to give an existing job another parent or other children. */
+export function noSharing(id: string | undefined): never {
+  unsupported(
+    `joining a flow to the job with the jobId ${id}`,
+    "use another id, or remove the job",
+  );
 }
 
 /** The elements from `start` to `end`, both included; a negative index counts from the end. */

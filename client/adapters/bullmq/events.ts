@@ -111,7 +111,9 @@ export class Events {
       .flatMap(([change, job]) => job === undefined ? [] : this.#eventsOf(change, job));
     // The counts may be ahead of the events, whose last one then brings its own `drained`.
     const isDrained = counts?.waiting === 0n && counts.active === 0n &&
-      [...this.#seen.values()].every(({ state }) => state === "delayed");
+      [...this.#seen.values()].every(({ state }) =>
+        state === "delayed" || state === "waiting-children"
+      );
     return isDrained ? [...events, ["drained"]] : events;
   }
 
@@ -168,7 +170,7 @@ export class Events {
         return [[state, { jobId, prev: prev ?? (isNew ? "delayed" : "failed") }]];
       case "delayed": {
         if (job.waits !== undefined && (isNew || job.waits || !opts.delay)) {
-          // A parent is written again for each child, and is a timer for a moment after the last.
+          // A parent may be written again while it waits, and is a timer for a moment afterwards.
           see("waiting-children");
           const isAdded = isNew && timestamp >= this.#startMs;
           return isAdded ? [...added, ["waiting-children", { jobId }]] : [];
@@ -186,6 +188,10 @@ export class Events {
       }
       case "retrying":
       case "parked":
+        if (state === "parked" && !job.isNative) {
+          see("waiting-children");
+          return [["waiting-children", { jobId, prev: "active" }]];
+        }
         see("delayed");
         return [["delayed", { jobId, delay: dueMs ?? at_ms }]];
       case "active":
@@ -231,6 +237,7 @@ interface Job {
   readonly felixId: string;
   /** As in its header. */
   readonly waits: boolean | undefined;
+  readonly isNative: boolean;
   /** The key in which Redis would hold it while it waits. */
   readonly waitsIn: "wait" | "prioritized";
   /** Its progress as JSON, if it has reported any. */
@@ -252,6 +259,7 @@ function jobOf(entry: JobEntry): Job {
     dueMs: entry.due_ms,
     felixId: entry.id ?? json.id,
     waits: header.waits,
+    isNative: header.isNative === true,
     waitsIn: isPrioritized(entry) ? "prioritized" : "wait",
     progress: JSON.stringify(notesOf(entry.progress).progress),
     firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),

@@ -8,7 +8,7 @@ import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
 import { jobContent, untilFired } from "./adds.ts";
 import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
-import { partsOf, payloadOf } from "./flow_format.ts";
+import { partsOf, payloadOf } from "./flows/flow_format.ts";
 import { headerOf, jsonOf, type Notes, notesOf, stateOf } from "./job_format.ts";
 import { type Held, recordOf, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
@@ -67,7 +67,7 @@ export class JobChanges {
   async changeDelay(id: string, delay: number): Promise<void> {
     for (;;) {
       const entry = await this.#toReplace(id, "changeDelay");
-      if (entry.state === "retrying") {
+      if (entry.state === "retrying" && stateOf(entry) === "delayed") {
         unsupported("changeDelay on a job that has run", "promote it");
       }
       if (stateOf(entry) !== "delayed") {
@@ -94,7 +94,8 @@ export class JobChanges {
     return found;
   }
 
-  async retry(id: string, reset: { made?: boolean; started?: boolean }): Promise<void> {
+  /** Resolves to the job as it was before. */
+  async retry(id: string, reset: { made?: boolean; started?: boolean }): Promise<JobEntry> {
     const entry = await this.#existing(id, "reprocessJob");
     if (entry.state !== "dead") throw jobError(ErrorCode.notInState, id, "reprocessJob", "failed");
     const { attemptsMade, attemptsStarted } = jsonOf(entry);
@@ -108,6 +109,7 @@ export class JobChanges {
     if (!await this.redrive(entry.offset!)) {
       throw jobError(ErrorCode.notInState, id, "reprocessJob", "failed");
     }
+    return entry;
   }
 
   /** Retries a dead job; resolves to whether it still was one. */

@@ -10,6 +10,8 @@ import { decodeProgress, type ProgressEntry } from "../../jobs/step_format.ts";
 import type { FailedFields, JobJson, JobOpts } from "./bullmq_types.ts";
 
 export const HEADER = "felix-bullmq";
+/** Jobs that wait for children are due at this Unix time, in the year 2920, or later. */
+export const NEVER_MS = 30_000_000_000_000;
 /** Starts the Felix id of a job with `deduplication`. */
 export const DEDUPLICATED = "bullmq.de.";
 /** Ids that the broker or the native client gives a meaning to. */
@@ -33,6 +35,12 @@ export interface Header {
   readonly scheduler?: string | undefined;
   /** A random value that the jobs of one `FlowProducer` call share. */
   readonly flow?: string | undefined;
+  /** Whether the parents of that call count their children in tables. */
+  readonly tabled?: boolean | undefined;
+  /** Of a child that was added after its parent: the name of the parent's table. */
+  readonly parentTable?: string | undefined;
+  /** Of a parent: its table has ended its wait, and so has all outcomes. */
+  readonly isReleased?: boolean | undefined;
   /** Only of a parent: whether it waits for children. */
   readonly waits?: boolean | undefined;
   /** Of a child: its parent has so many that its worker does not wait for the report. */
@@ -52,6 +60,8 @@ export interface Notes extends ProgressEntry {
   /** Starts that no failed attempt, stall or outcome accounts for. */
   starts?: number;
   stalls?: number;
+  /** Whether the job has been given children, although no `FlowProducer` made it a parent. */
+  isParent?: boolean;
   /** Attempts that failed up to this Unix time no longer count. */
   resetMs?: number;
   /** Like the header's, for the start that follows the failed attempt at `afterMs`. */
@@ -141,6 +151,7 @@ export function stateOf(entry: Entry | undefined): string {
   }
   if (state === "cancelled" || state === "expired") return "unknown";
   if (state === "delayed" && headerOf(entry!.block).waits) return "waiting-children";
+  if (entry!.parked && entry!.due_ms! >= NEVER_MS) return "waiting-children";
   if (state === "waiting" && isPrioritized(entry!)) return "prioritized";
   return state === "dead" ? "failed" : state === "retrying" ? "delayed" : state;
 }
@@ -205,6 +216,11 @@ export function notesOf(progress: Uint8Array | undefined): Notes {
   return decodeProgress(progress);
 }
 
+/** See `Notes.isParent`. */
+export function hasLateChildren({ progress }: Entry): boolean {
+  return progress !== undefined && notesOf(progress).isParent === true;
+}
+
 /** The delay of a job that waits: as it was asked for if that is known, or else what is left. */
 function delayOf(
   { state, due_ms }: Entry,
@@ -212,6 +228,7 @@ function delayOf(
   last?: { atMs: number; delayMs: number },
 ): number {
   if (waits) return opts.delay ?? 0;
+  if (due_ms! >= NEVER_MS) return 0;
   const isBackoff = last !== undefined && Math.abs(Number(due_ms) - last.atMs - last.delayMs) < 100;
   const asked = state === "delayed" ? opts.delay : isBackoff ? last.delayMs : undefined;
   return asked ?? Math.max(0, Number(due_ms) - Date.now());
@@ -277,6 +294,9 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
         id: opts.parent.id,
         queueKey: opts.parent.queue,
         ...opts.failParentOnFailure && { fpof: true },
+        ...opts.continueParentOnFailure && { cpof: true },
+        ...opts.ignoreDependencyOnFailure && { idof: true },
+        ...opts.removeDependencyOnFailure && { rdof: true },
       },
   };
 }

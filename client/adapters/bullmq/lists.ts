@@ -4,8 +4,7 @@ import { JOB_LIMITS, type JobEntry, type JobListMessage } from "@felix/wire";
 import { retryDead } from "../../jobs/retry_dead.ts";
 import type { Body } from "../../jobs/queue_link.ts";
 import { discard } from "./adds.ts";
-import { NEVER_MS } from "./flow_format.ts";
-import { headerOf, idOf, jsonOf } from "./job_format.ts";
+import { headerOf, idOf, jsonOf, NEVER_MS } from "./job_format.ts";
 import { rangeOfPriority, rangeOfState } from "./priorities.ts";
 import type { Finished } from "./removals.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
@@ -17,7 +16,7 @@ const DELAYED: Which = { state: "delayed", with_retrying: true };
 const TIMERS: Which = { state: "delayed" };
 const PARENTS = "waiting-children";
 
-type Which = Pick<JobListMessage, "state" | "parked" | "with_retrying" | "priorities">;
+type Which = Pick<JobListMessage, "state" | "parked" | "with_retrying" | "priorities" | "after">;
 
 function isParent({ due_ms = 0n }: JobEntry): boolean {
   return due_ms >= NEVER_MS;
@@ -41,8 +40,9 @@ export class Lists {
     );
     const prioritized = by_priority?.[0] ?? 0n;
     const plain = Math.max(0, Number(waiting - prioritized));
-    const hasTimers = delayed > 0 && (types.includes("delayed") || types.includes(PARENTS));
-    const parents = hasTimers ? await this.#countParents(Number(delayed)) : 0;
+    const parents = types.includes("delayed") || types.includes(PARENTS)
+      ? await this.#countParents(Number(delayed + parked), parked > 0 ? DELAYED : TIMERS)
+      : 0;
     const counts = {
       wait: plain,
       waiting: plain,
@@ -135,11 +135,15 @@ export class Lists {
 
   /** The jobs that wait for children, newest first. */
   async *parents(): AsyncGenerator<JobEntry> {
-    if (await this.#countParents(1) === 0) return;
-    for await (const entry of this.#each(TIMERS, false)) {
+    for await (const entry of this.#each(DELAYED, false)) {
       if (!isParent(entry)) return;
       yield entry;
     }
+  }
+
+  /** The waiting parents that have no table, or whose producer has not added all their jobs. */
+  parentsToCheck(): AsyncGenerator<JobEntry> {
+    return this.#each({ ...TIMERS, after: `${NEVER_MS + 1}` });
   }
 
   /** Jobs without their payloads. */
@@ -149,11 +153,18 @@ export class Lists {
     return found;
   }
 
-  /** Retries the jobs that failed at `beforeMs` or earlier. */
-  async retryFailed(beforeMs: number): Promise<void> {
+  /** Retries the jobs that failed at `beforeMs` or earlier; resolves to the children among them. */
+  async retryFailed(beforeMs: number): Promise<JobEntry[]> {
     // Select all jobs first, because a retried job may fail again at once.
     const dead = await this.finished("dead", true, 0, Infinity, Date.now() - beforeMs);
+    const selected = new Set<bigint | undefined>(dead);
+    const children: JobEntry[] = [];
+    for await (const entry of this.#each({ state: "dead" })) {
+      const isChild = selected.has(entry.offset) && headerOf(entry.block).opts.parent;
+      if (isChild) children.push({ ...entry, errors: [] });
+    }
     await retryDead(await this.#queue.link(), 0, dead, this.#queue.call);
+    return children;
   }
 
   /** Removes up to `max` jobs from before `timestamp`; resolves to them. */
@@ -204,12 +215,12 @@ export class Lists {
     await mapBounded(entries, (entry) => ask("deno.job_cancel", { ...referenceOf(entry), force }));
   }
 
-  /** Parents are the last of the `timers`, so a binary search counts them. */
-  async #countParents(timers: number): Promise<number> {
+  /** Parents are the last jobs of the list `which`, so a binary search counts up to `max`. */
+  async #countParents(max: number, which = TIMERS): Promise<number> {
     let low = 0;
-    let high = timers;
+    let high = max;
     for (let skip = 0; low < high; skip = Math.floor((low + high) / 2)) {
-      if ((await this.list(TIMERS, false, skip, 1)).some(isParent)) low = skip + 1;
+      if ((await this.list(which, false, skip, 1)).some(isParent)) low = skip + 1;
       else high = skip;
     }
     return low;

@@ -42,6 +42,15 @@ function worked(options: object, handler: (job: HandlerJob) => unknown): Kind["a
   };
 }
 
+/** Gives the job at offset 0 a table with a pending dependency for each of `ids`. */
+async function addTable(client: FelixClient, table: string, ids: string[]) {
+  // deno-lint-ignore no-explicit-any -- only the BullMQ backend sends this request
+  const link = await (client.queue("events") as any).link();
+  const row = { source: "bull:rows", tag: 2 ** 31, state: "pending", from: ["absent"] };
+  const changes = ids.map((id) => ({ ...row, id }));
+  await link.pipeline(0, "deno.dependency_write", { table, offset: 0n, changes });
+}
+
 const fail = () => Promise.reject("down");
 const put: Kind["add"] = (client, names) =>
   Promise.all(names.map((name) => client.cache("sessions").put(name, VALUE)));
@@ -62,6 +71,20 @@ const KINDS: Readonly<Record<string, Kind>> = {
       Promise.all(
         names.map((name) => client.queue("events").schedule(name, { everyMs: DAY_MS }, 0)),
       ),
+  },
+  "a dependency": {
+    count: 60_000,
+    add: async (client, names) => {
+      await client.queue("events").add(0);
+      await addTable(client, "wide", names);
+    },
+  },
+  "a table of one dependency": {
+    count: 20_000,
+    add: async (client, names) => {
+      await client.queue("events").add(0);
+      await Promise.all(names.map((name) => addTable(client, `${name}.${name}`, [name])));
+    },
   },
   "a dead job": { count: 100_000, add: worked({ attempts: 1 }, fail) },
   "a job that waits for a retry": {

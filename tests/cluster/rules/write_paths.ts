@@ -272,7 +272,8 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
       subscribe group_dead_letters group_describe deno.job_get deno.job_list deno.job_wait
       deno.queue_events deno.queue_describe deno.queue_list deno.schedule_list deno.kafka_groups
       deno.kafka_ends topology stream_shards cache_shards shard_owners shard_inspect
-      subscriptions_list deno.broker_stats deno.backup_list deno.backup_open deno.job_finished`,
+      subscriptions_list deno.broker_stats deno.backup_list deno.backup_open deno.job_finished
+      deno.dependency_read deno.dependency_scan`,
     http: `getEntry getCounter readRecords followRecords getJob listJobs countJobs getQueueSettings
       listSchedules`,
     kafka: `Fetch ListOffsets Metadata OffsetFetch FindCoordinator DescribeGroups ListGroups
@@ -295,7 +296,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek
       deno.job_ack deno.job_promote deno.job_save deno.job_park deno.job_wake deno.job_hold
       deno.job_time_out deno.job_restart deno.job_rerun deno.job_report deno.job_retry
-      deno.queue_throttle`,
+      deno.queue_throttle deno.dependency_write`,
     http: "claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs",
     kafka: "OffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat",
   },

@@ -50,6 +50,13 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "the comparison fails if priorities are inverted",
     why: "It edits a line of the backend's source.",
   },
+  {
+    release: "ff2336a",
+    suite: "interop",
+    test: "what is not built is refused before any effect",
+    isInClient: true,
+    why: "It expects the refusal of later children and of options for failed ones, which now work.",
+  },
   // The NestJS application is always bundled with today's client.
   ...[
     "retrying, promoting and rescheduling",

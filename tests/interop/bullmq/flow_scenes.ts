@@ -8,6 +8,9 @@ import type { Stage } from "./scenes.ts";
 
 const HOUR_MS = 3_600_000;
 const STATES = ["waiting-children", "waiting", "prioritized", "delayed", "completed", "failed"];
+const ON_FAILURE = ["failParent", "continueParent", "ignoreDependency", "removeDependency"].map((
+  name,
+) => `${name}OnFailure`);
 
 /** A tree whose ids start with `id`. Each job's name is its id. */
 function treeOf(random: Random, queues: string[], id: string, opts: () => object): Untyped {
@@ -24,20 +27,24 @@ function jobsIn({ job, children = [] }: Untyped): Untyped[] {
 async function observed(added: Untyped, queue: Untyped): Promise<unknown> {
   const job = await queue.getJob(added.id);
   if (!job) return `${added.id} is gone`;
-  const { processed, unprocessed, failed } = await job.getDependencies();
+  const { processed, unprocessed, failed, ignored } = await job.getDependencies();
   return JSON.stringify([
     ...[job.id, await job.getState(), job.data, job.parent?.id, job.parentKey, job.attemptsMade],
     ...[Object.entries(processed).sort(), unprocessed.sort(), failed.sort()],
+    Object.entries(ignored).sort(),
     await job.getDependenciesCount(),
+    (await queue.getDependencies(job.id, "pending", 0, -1)).items.map(({ id }: Untyped) => id)
+      .sort(),
   ]);
 }
 
-async function steppedFlows(stage: Stage, random: Random): Promise<unknown> {
+/** With `grows`, children are added later too, and have any option for their failure. */
+async function steppedFlows(stage: Stage, random: Random, grows = false): Promise<unknown> {
   await using other = stage.other();
   const [stages, names, producer] = [[stage, other], [stage.name, other.name], stage.producer()];
   const workers = stages.map((each) => each.worker(null));
   const opts = () => ({
-    failParentOnFailure: random.chance(0.4),
+    [grows ? random.pick(ON_FAILURE) : "failParentOnFailure"]: random.chance(grows ? 0.8 : 0.4),
     removeOnComplete: random.chance(0.3),
     removeOnFail: random.chance(0.2),
     ...random.pick([{}, {}, {}, { delay: HOUR_MS }, { priority: 5 }, { attempts: 2 }]),
@@ -47,6 +54,19 @@ async function steppedFlows(stage: Stage, random: Random): Promise<unknown> {
   await producer.add(trees[1]);
   const [jobs, seen] = [added.flatMap(jobsIn), [] as unknown[]];
   const queueOf = (job: Untyped) => stages[names.indexOf(job.queueName)]!.queue;
+  const grow = async ({ id, queueQualifiedName: queue }: Untyped) => {
+    const jobId = `late${jobs.length}`;
+    const queueName = random.pick(names);
+    const own = { ...opts(), jobId, parent: { id, queue } };
+    if (random.chance(0.3)) {
+      const children = [{ name: "leaf", queueName, opts: { ...opts(), jobId: `${jobId}-leaf` } }];
+      jobs.push(...jobsIn(await producer.add({ name: jobId, queueName, opts: own, children })));
+      return;
+    }
+    jobs.push(await queueOf({ queueName }).add(jobId, {}, own));
+    // A parent that runs again adds its children again.
+    if (random.chance(0.3)) await queueOf({ queueName }).add(jobId, {}, own);
+  };
   const work = async () => {
     const [worker, taken] = [random.pick(workers), [] as Untyped[]];
     for (let job; (job = await worker.getNextJob("token", { block: false }));) taken.push(job);
@@ -55,6 +75,14 @@ async function steppedFlows(stage: Stage, random: Random): Promise<unknown> {
       seen.push([job.id, !!job.deferredFailure, await job.getChildrenValues()]);
       try {
         if (job.deferredFailure) throw new bullmq.UnrecoverableError("a child failed");
+        if (grows && jobs.length < 40 && random.chance(0.4)) {
+          await grow(job);
+          // Difference 13: this write shows the worker the child of another process.
+          await job.log("grown");
+        }
+        // Difference 2: if a removal ended the wait, Redis would drop the priority.
+        const waits = grows && random.chance(0.8) && !job.priority;
+        if (waits && await job.moveToWaitingChildren("token")) continue;
         if (random.chance(0.3)) throw new Error("503");
         await job.moveToCompleted(random.pick([job.id, { n: 1 }, null]), "token", false);
       } catch (error) {
@@ -78,6 +106,18 @@ async function steppedFlows(stage: Stage, random: Random): Promise<unknown> {
     },
     async (job) => (await queueOf(job).clean(-1000, 0, "failed")).sort(),
   ];
+  if (grows) {
+    calls.push(
+      work,
+      async (job) => await job.isDelayed() || await job.isCompleted() || await grow(job),
+      (job) => job.removeUnprocessedChildren(),
+      async (job) => {
+        // Difference 2: Redis would drop the priorities.
+        for (const each of await queueOf(job).getFailed()) if (each.priority) await each.retry();
+        await queueOf(job).retryJobs({ timestamp: Date.now() + 1000 });
+      },
+    );
+  }
   for (let step = 0; step < 20; step++) {
     const [at, job] = [random.below(calls.length), random.pick(jobs)];
     seen.push(`call ${at} on ${job.id}: ${await calls[at]!(job).catch(String)}`);
@@ -154,6 +194,11 @@ export async function interruptedFlows(
   let runsLeft = 1 + random.below(jobs.length - trees.length);
   let failure: unknown;
   const run = async (job: Untyped) => {
+    if (job.name.length === 1) {
+      const parent = { id: job.id, queue: job.queueQualifiedName };
+      await other.queue.add(`${job.name}-late`, {}, { parent, jobId: `${job.name}-late` });
+      if (await job.moveToWaitingChildren(job.token)) throw new bullmq.WaitingChildrenError();
+    }
     const result = `${job.name}(${Object.values(await job.getChildrenValues()).sort()})`;
     results.add(result);
     if (--runsLeft === 0) failure = fails();
@@ -164,7 +209,8 @@ export async function interruptedFlows(
   const isIdle = async ({ queue }: Stage) =>
     await queue.count() + await queue.getActiveCount() === 0;
   await poll(
-    async () => results.size >= jobs.length && await isIdle(stage) && await isIdle(other),
+    async () =>
+      results.size >= jobs.length + trees.length && await isIdle(stage) && await isIdle(other),
     { deadlineMs: 90_000 },
   );
   await failure;
@@ -175,4 +221,37 @@ export async function interruptedFlows(
   ];
 }
 
-export const FLOW_SCENES = { steppedFlows, runningFlows, drainedFlows };
+/** A job adds children and waits for them, twice, as BullMQ's guide to steps does. */
+async function waitingFlows(stage: Stage, random: Random): Promise<unknown> {
+  await using other = stage.other();
+  const events: string[] = [];
+  const listener = await stage.events();
+  for (const name of ["added", "waiting-children", "delayed", "waiting", "active", "completed"]) {
+    listener.on(
+      name,
+      ({ prev, returnvalue }: Untyped) => events.push(`${name} ${prev} ${returnvalue}`),
+    );
+  }
+  const root = await stage.queue.add("root", { round: 0 });
+  other.worker(async ({ data }) => {
+    await poll(() => root.isWaitingChildren());
+    return data;
+  }, { concurrency: 4 });
+  stage.worker(async (job) => {
+    const { round } = job.data;
+    const opts = { parent: { id: job.id, queue: job.queueQualifiedName }, removeOnComplete: true };
+    const length = round < 2 ? 1 + random.below(9) : 0;
+    await other.queue.addBulk(
+      Array.from({ length }, (_, at) => ({ name: "leaf", data: `${round}.${at}`, opts })),
+    );
+    await job.updateData({ round: round + 1 });
+    if (await job.moveToWaitingChildren(job.token)) throw new bullmq.WaitingChildrenError();
+    return `${Object.values(await job.getChildrenValues()).sort()} ${job.attemptsStarted}`;
+  });
+  await poll(() => events.at(-1)?.startsWith("completed"), { deadlineMs: 25_000 });
+  return events;
+}
+
+const growingFlows = (stage: Stage, random: Random) => steppedFlows(stage, random, true);
+
+export const FLOW_SCENES = { steppedFlows, growingFlows, waitingFlows, runningFlows, drainedFlows };

@@ -21,13 +21,22 @@ function node({ name: queueName }: Stage, name: string, children: object[] = [],
   return { name, queueName, children, opts };
 }
 
-Deno.test("BullMQ's flows on Felix", async (test) => {
+Deno.test("BullMQ's flows on Felix", (test) => testFlows(test, true));
+Deno.test("BullMQ's flows before deno_job_dependencies", (test) => testFlows(test, false));
+
+async function testFlows(test: Deno.TestContext, hasTables: boolean) {
   const streams = QUEUES.flatMap((name) => [name, `${name}-other`])
     .map((name) => ({ name, durable: true, creation: 7 }));
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
   const port = await freePortRange(1);
   await using broker = await DevBroker.start({ durable: true, catalog, port });
   await using client = await connectTo(broker);
+  using restored = new DisposableStack();
+  const links = Object.getPrototypeOf(await (client.queue("refused") as Untyped).link());
+  const ask = restored.adopt(links.ask, (original) => links.ask = original);
+  links.ask = async function (...all: unknown[]) {
+    return { ...await ask.apply(this, all), ...!hasTables && { has_dependencies: false } };
+  };
   const runs: string[] = [];
   const run = async (job: Untyped) => {
     const result = `${job.name}(${Object.values(await job.getChildrenValues()).sort()})`;
@@ -59,19 +68,20 @@ Deno.test("BullMQ's flows on Felix", async (test) => {
     const { job } = await producer.add(flow({ jobId: "leaf" }, { jobId: "root" }));
     const parent = { id: job.id, queue: job.queueQualifiedName };
     const bulk = (last: object) => () => producer.addBulk([flow(), last]);
-    const calls = {
+    const needTables = {
+      "option parent": bulk(flow({}, { parent })),
+      parent: () => two.queue.add("late", {}, { parent }),
       continueParentOnFailure: bulk(flow({ continueParentOnFailure: true })),
       ignoreDependencyOnFailure: bulk(flow({ ignoreDependencyOnFailure: true })),
       removeDependencyOnFailure: bulk(flow({ removeDependencyOnFailure: true })),
+    };
+    const calls = {
+      ...!hasTables && needTables,
       lifo: bulk(flow({ lifo: true })),
       deduplication: bulk(node(one, "alone", [], { deduplication: { id: "same" } })),
       "jobId leaf": bulk(flow({ jobId: "leaf" })),
       "jobId root": bulk(flow({}, { jobId: "root" })),
       "7 MB": bulk({ ...flow(), data: "x".repeat(7_000_000) }),
-      "option parent": bulk(flow({}, { parent })),
-      parent: () => two.queue.add("late", {}, { parent }),
-      removeUnprocessedChildren: () => job.removeUnprocessedChildren(),
-      "queue.getDependencies": () => one.queue.getDependencies(job.id, "pending", 0, -1),
       updateProgress: () => job.updateProgress(1),
     };
     for (const [name, call] of Object.entries(calls)) {
@@ -174,4 +184,4 @@ Deno.test("BullMQ's flows on Felix", async (test) => {
     await ran(1);
     assertEquals(runs, ["root(1,2)"]);
   });
-});
+}

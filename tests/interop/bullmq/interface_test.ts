@@ -10,7 +10,6 @@ import { DECLARATIONS, type Untyped } from "./library.ts";
 
 /** By the feature that their error names. */
 const REFUSED = {
-  moveToWaitingChildren: "moveToWaitingChildren",
   removeChildDependency: "removeChildDependency",
   changePriority: "changePriority",
   "custom events": "publishEvent",
@@ -19,7 +18,7 @@ const REFUSED = {
 
 /** By the reason for which they change nothing. A method stands for all of its parameters. */
 const UNREAD = {
-  "it serves what is refused": "addJob.parentKeyOpts getIgnoredChildrenFailures paginate.opts",
+  "the job's options name its parent": "addJob.parentKeyOpts",
   "the call does all batches": "retryFinishedJobs.count promoteJobs.count obliterate.opts.count",
   "the broker advances schedules": `updateJobSchedulerNextMillis addJobScheduler.nextMillis
     addJobScheduler.producerId`,

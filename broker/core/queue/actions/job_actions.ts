@@ -161,6 +161,16 @@ export class JobActions implements GroupActions {
     });
   }
 
+  /** Makes a job due if it is parked. Resolves to false if a worker may still park it. */
+  unpark(group: Group, offset: number): Promise<boolean> {
+    return this.#lock.jobs(group, [offset], async () => {
+      const state = group.forActions.progress().tracker.stateOf(offset);
+      if (state === "claimed" || state === "lost") return false;
+      await makeDue(group, offset, "parked");
+      return true;
+    });
+  }
+
   /**
    * Gives a job's wait `name` its value. Without `toTimers`, a timer answers `delayed`.
    * @throws {GroupRefused}

@@ -18,6 +18,7 @@ export const PREFIX = {
   ids: `${SEPARATOR}ids${SEPARATOR}`,
   moved: `${SEPARATOR}moved${SEPARATOR}`,
   step: `${SEPARATOR}step${SEPARATOR}`,
+  dependency: `${SEPARATOR}dependency${SEPARATOR}`,
   deliveries: `${SEPARATOR}deliveries${SEPARATOR}`,
 } as const;
 export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;

@@ -10,6 +10,7 @@ import { HistoryIndex } from "./history_index.ts";
 import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings } from "./job_format.ts";
+import { StoredDependencies } from "./stored_dependencies.ts";
 import { StoredSchedules } from "./stored_schedules.ts";
 import { TimerQueue } from "./timer_queue.ts";
 import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
@@ -38,6 +39,7 @@ export class StoredJobs {
   readonly moved: SortedRows<readonly [offset: number, bytes: number]> = new SortedRows(2);
   movedBytes = 0;
   readonly steps: StoredSteps = new StoredSteps();
+  readonly dependencies: StoredDependencies = new StoredDependencies();
   /** The journal entries that record recent deliveries for per-key rate limits, by journal key. */
   readonly deliveries = new Map<string, Uint8Array>();
   /** Offsets of the child jobs that still have an id entry. Their outcomes must not expire yet. */
@@ -84,6 +86,7 @@ export class StoredJobs {
     if (key.startsWith(PREFIX.history)) this.history.apply(key, value);
     else if (key.startsWith(PREFIX.outcome)) this.#applyOutcome(key, value !== null);
     else if (key.startsWith(PREFIX.step)) this.steps.apply(key, value);
+    else if (key.startsWith(PREFIX.dependency)) this.dependencies.apply(key, value);
     else if (key.startsWith(PREFIX.deliveries)) {
       if (value === null) this.deliveries.delete(key);
       else this.deliveries.set(key, value.slice());

@@ -16,6 +16,9 @@ export const CHARGES = {
   /** A job with steps or progress, including its retry entry. */
   jobWithSteps: 800,
   step: 50,
+  /** A table of dependencies, and one dependency, without their names. */
+  dependencyTable: 1000,
+  dependency: 250,
   deadLetter: 140,
   movedJob: 90,
   retry: 840,
@@ -170,10 +173,11 @@ export class JobMemory {
   }
 
   #measureJournal(): void {
-    const { steps, moved, history, idBlocks } = this.#journal.jobs;
+    const { steps, moved, history, idBlocks, dependencies } = this.#journal.jobs;
     const bytes = steps.jobCount * CHARGES.jobWithSteps + steps.slotCount * CHARGES.step +
       moved.size * CHARGES.movedJob + history.size * CHARGES.historyPart +
-      idBlocks.size * CHARGES.idBlock;
+      idBlocks.size * CHARGES.idBlock + dependencies.tables.size * CHARGES.dependencyTable +
+      dependencies.rowCount * CHARGES.dependency + dependencies.nameLength;
     this.measured("journal", bytes + this.#failedBytes);
   }
 
