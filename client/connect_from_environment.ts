@@ -12,7 +12,8 @@ import type { Development } from "./token/development_file.ts";
 import { InvalidArgumentError } from "./errors/classes.ts";
 import { parseFlatYaml } from "./config/flat_yaml.ts";
 import type { ConnectOptions } from "./config/options.ts";
-import { environmentVariable, readTextFileSync } from "./runtime/runtime.ts";
+import { unsupported } from "./runtime/browser_fetch.ts";
+import { environmentVariable, IS_BROWSER, readTextFileSync } from "./runtime/runtime.ts";
 import type { OverflowPolicy } from "./subscribe/subscribe_options.ts";
 import { tokenFile } from "./token/token_file.ts";
 
@@ -286,6 +287,8 @@ export function developmentOptions(
 
 /** The options of a `connect` that names no broker. @throws {InvalidArgumentError} */
 export function ambientOptions(overrides: Partial<ConnectOptions> = {}): ConnectOptions {
+  // A page has no environment and no development file. Failing here lets bundlers drop the rest.
+  if (IS_BROWSER) throw unsupported("files");
   const mayRead = mayReadEnvironment();
   const given: Partial<ConnectOptions> = mayRead ? configFromEnv() : {};
   const isGiven = given.addresses !== undefined || given.controlPlane !== undefined;

@@ -4,7 +4,8 @@
 import { UnsupportedError } from "../errors/classes.ts";
 import type { TrustingFetch } from "./fetch.ts";
 
-function unsupported(feature: string): UnsupportedError {
+/** The error for a `feature` that browsers lack. */
+export function unsupported(feature: string): UnsupportedError {
   const message = `browsers have no ${feature}: pass a short-lived token, and no CA certificates`;
   return new UnsupportedError({ message, operation: "connect", feature }, "runtime_unsupported");
 }

@@ -25,6 +25,7 @@ Deno.test("the browser bundle has the client's API and no Deno or Node in it", a
     const connecting = () => bundled.connect({ ...options, ...more });
     await assertRejects(connecting, UnsupportedError, "browsers have no");
   }
+  await assertRejects(() => bundled.connect(), UnsupportedError, "browsers have no files");
 
   // The browser build must ping less often than other builds, because thousands of pages share a
   // broker.
