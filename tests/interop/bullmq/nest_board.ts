@@ -27,6 +27,8 @@ export async function pressButtons(app: Application, test: Deno.TestContext): Pr
     encodeURIComponent((await ask("POST add", { name: "report", data, options })).job.id);
   const reaches = (id: string, state: State) =>
     poll(async () => {
+      // Bull Board reads a job before its state, so only a later answer has the job in that state.
+      assertEquals((await ask(`GET ${id}`)).status, state);
       const { status, job } = await ask(`GET ${id}`);
       assertEquals(status, state);
       return job;
