@@ -226,10 +226,15 @@ export class Group {
   }
 
   /** Waits out the time in which workers must start or give back the jobs that they prefetched. */
-  reservesEnded(): Promise<void> {
+  async reservesEnded(): Promise<void> {
     const { nowMs, after } = this.#on.environment;
-    const leftMs = this.#deliveredMs + RESERVE_MS - nowMs();
-    return leftMs > 0 ? new Promise((resolve) => after(leftMs, resolve)) : Promise.resolve();
+    const deliveredMs = this.#deliveredMs;
+    // A worker counts from the arrival of its jobs, so a reserve that remains may still start.
+    for (let waitMs = RESERVE_MS; waitMs <= REPORTED_MS; waitMs += RESERVE_MS) {
+      const leftMs = deliveredMs + waitMs - nowMs();
+      if (leftMs > 0) await new Promise<void>((resolve) => after(leftMs, resolve));
+      if (!this.#state?.tracker.hasPrefetched) return;
+    }
   }
 
   /** Applies changed settings. If they make claims durable, this journals the existing claims. */

@@ -203,6 +203,10 @@ export class GroupTracker {
     return this.inFlight - this.#delayed - this.#parked - this.#prefetched;
   }
 
+  get hasPrefetched(): boolean {
+    return this.#prefetched > 0;
+  }
+
   get #delayed(): number {
     return this.timed.delayed.size;
   }

@@ -221,3 +221,15 @@ Deno.test("the claim of a retried dead job above the cursor survives a restart",
   await world.restart();
   assertEquals((await claim(world, 1)).got, "");
 });
+
+Deno.test("a pause waits longer for a reserve that may have arrived late", async () => {
+  for (const [free, expectedMs] of [[2, 300], [1, 800]] as const) {
+    const world = await worldWith(2);
+    await claim(world, 2, { free });
+    let isPaused = false;
+    void world.groups.configure("workers", { paused: true }).then(() => isPaused = true);
+    let waitedMs = 0;
+    for (; !isPaused && waitedMs < 2000; waitedMs += 100) await world.time.pass(100);
+    assertEquals(waitedMs, expectedMs);
+  }
+});
