@@ -43,7 +43,7 @@ export interface Header {
   readonly isReleased?: boolean | undefined;
   /** Only of a parent: whether it waits for children. */
   readonly waits?: boolean | undefined;
-  /** Of a child: its parent has so many that its worker does not wait for the report. */
+  /** Of a child: its parent has so many that its worker takes the next job during the report. */
   readonly isOneOfMany?: boolean | undefined;
   /** Of a parent: its last child was removed, so Redis ignores its delay and priority. */
   readonly isUrgent?: boolean | undefined;

@@ -18,7 +18,7 @@ const OPERATION = "queue.add";
 const MAX_BYTES = 7_000_000;
 /** What `tabled` adds to a header, which does not count against that limit. */
 const TABLED_BYTES = 14;
-/** A parent without a table takes long to write if it has more children than this. */
+/** See `Header.isOneOfMany`. */
 const MANY = 50;
 /** The options that a parent can apply only with a table. */
 const NEED_TABLES = [
@@ -175,7 +175,8 @@ function jobsOf(nodes: readonly Node[], tabled: boolean): [FlowJob | undefined, 
     const role = {
       waits: children && true,
       parentTable,
-      ...tabled ? { tabled } : siblings > MANY && { isOneOfMany: true },
+      tabled: tabled || undefined,
+      isOneOfMany: siblings > MANY || undefined,
     };
     const header = { ...plainPlan(job).header, id: member.id, flow, ...role };
     const payload = children ? payloadOf(job.data, { children, unadded }) : job.data;

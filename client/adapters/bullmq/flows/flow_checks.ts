@@ -6,19 +6,22 @@ import { type DependencyEntry, JOB_LIMITS } from "@felix/wire";
 import type { Answer } from "../../../jobs/queue_link.ts";
 import { felixId, headerOf } from "../job_format.ts";
 import { Lists } from "../lists.ts";
-import { mapBounded, type SharedQueue } from "../shared_queue.ts";
+import { mapBounded, pause, type SharedQueue } from "../shared_queue.ts";
 import { childOf, ChildTable } from "./child_table.ts";
 import { lookUp, memberIn, outcomeOf, type QueueOf } from "./flow_format.ts";
 import type { PayloadParents } from "./payload_parents.ts";
 import type { TableParents } from "./table_parents.ts";
 
-/** A worker rests this many times as long as its check took. */
+/** A worker rests this many times as long as it has checked, also between pages. */
 const REST = 10;
+const MAX_REST_MS = 600_000;
 
 export class FlowChecks {
   /** By queue of children, the revisions at which all its pending children were last checked. */
   #checked = new Map<string, string>();
-  #nextMs = 0;
+  #isInTurn = false;
+  /** When the check of a worker last started or rested. */
+  #busySinceMs = 0;
 
   constructor(
     readonly queue: SharedQueue,
@@ -29,13 +32,14 @@ export class FlowChecks {
 
   /** Runs a check for a worker, unless the last one was too recent. */
   async runInTurn(signal: AbortSignal): Promise<void> {
-    const startMs = performance.now();
-    if (startMs < this.#nextMs) return;
-    this.#nextMs = Infinity;
+    if (this.#isInTurn) return;
+    this.#isInTurn = true;
+    this.#busySinceMs = performance.now();
     try {
       await this.run(signal);
     } finally {
-      this.#nextMs = startMs + (REST + 1) * (performance.now() - startMs);
+      await this.#rest(signal);
+      this.#isInTurn = false;
     }
   }
 
@@ -109,7 +113,13 @@ export class FlowChecks {
       const page = await this.queue.ask("deno.dependency_scan", body);
       yield page;
       after = page.next;
+      if (signal && after !== undefined) await this.#rest(signal);
     }
+  }
+
+  async #rest(signal: AbortSignal): Promise<void> {
+    await pause(Math.min(REST * (performance.now() - this.#busySinceMs), MAX_REST_MS), signal);
+    this.#busySinceMs = performance.now();
   }
 }
 

@@ -69,11 +69,16 @@ export function memberOf(key: string): Member {
 
 /** Names a job by its queue's qualified name, in which only the prefix can have a colon. */
 export function memberIn(qualifiedName: string, id: string): Member {
-  return { ...memberOf(`${qualifiedName}:`), id: String(id) };
+  const colon = qualifiedName.lastIndexOf(":");
+  return {
+    prefix: qualifiedName.slice(0, Math.max(0, colon)),
+    queue: qualifiedName.slice(colon + 1),
+    id: String(id),
+  };
 }
 
 export function parentOf({ opts: { parent } }: Header): Member | undefined {
-  return parent ? memberIn(parent.queue, parent.id) : undefined;
+  return parent ? memberIn(String(parent.queue), parent.id) : undefined;
 }
 
 /** A job as its parent names it. */

@@ -153,6 +153,10 @@ export class Flows {
 
   /** A job's children as they are now. */
   async children(id: string): Promise<Children> {
+    // A running job needs no lookup, which would download its list of children.
+    const held = this.#queue.held.get(id)?.at(-1);
+    const counted = held && await tabledChildren(this.#queue, entryOfHeld(held));
+    if (counted) return counted;
     const entry = await this.#queue.existing(id);
     return entry === undefined ? childrenInList([]) : await this.#childrenOf([this.#queue, entry]);
   }
@@ -238,10 +242,8 @@ export class Flows {
   }
 
   async #childrenOf([queue, entry]: Job): Promise<Children> {
-    const table = ChildTable.ofJob(queue, entry);
-    const state = await table?.read();
-    if (table && state && state.status !== "missing") return childrenInTable(table, state);
-    return childrenInList(await this.#payloads.children(entry));
+    return await tabledChildren(queue, entry) ??
+      childrenInList(await this.#payloads.children(entry));
   }
 
   /**
@@ -270,4 +272,14 @@ export class Flows {
     const entry = await above.existing(parent.id);
     if (headerOf(entry?.block).flow === header.flow) await failAtNextStart(above, entry, child);
   }
+}
+
+/** The children in a job's table; `undefined` if it has none. */
+async function tabledChildren(
+  queue: SharedQueue,
+  entry: Partial<JobEntry>,
+): Promise<Children | undefined> {
+  const table = ChildTable.ofJob(queue, entry);
+  const state = await table?.read();
+  return table && state && state.status !== "missing" ? childrenInTable(table, state) : undefined;
 }
