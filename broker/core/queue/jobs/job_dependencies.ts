@@ -92,7 +92,7 @@ export class JobDependencies {
   write(group: Group, request: TableWrite): Promise<void> {
     const { table: name, job, changes, action } = request;
     const headKey = tableKey(group.name, name);
-    const keys = changes.map(({ source, id }) => JSON.stringify([headKey, source, id]));
+    const keys = changes.map((change) => nameOf(change) + name);
     const changesHead = action !== undefined || changes.some(({ ends_wait }) => ends_wait);
     const mayCreate = job !== undefined && (changesHead || !this.find(group.name, name));
     const bytes = changes.reduce((sum, each) => sum + bytesOf(each), 0);
@@ -223,7 +223,7 @@ export class JobDependencies {
     let diskBytes = 0;
     for (const change of changes) {
       const { source, id, tag, from } = change;
-      const name = JSON.stringify([source, id]);
+      const name = nameOf(change);
       const before = applied.get(name) ?? table.byName.get(source)?.get(id);
       if (!from.includes(before?.tag === tag ? before.state : "absent")) continue;
       applied.set(name, change);
@@ -308,6 +308,11 @@ export class JobDependencies {
 /** About the size of a dependency in a message or in the journal. */
 export function bytesOf({ source, id, value }: Omit<DependencyChange, "from">): number {
   return 128 + source.length + id.length + (value?.length ?? 0);
+}
+
+/** Tells a dependency from the others of its table. */
+function nameOf({ source, id }: Dependency): string {
+  return `${source.length} ${source}${id}`;
 }
 
 function* rowsOf({ rows }: Table, start: number, state?: DependencyState): Generator<Row> {

@@ -8,6 +8,7 @@ import { SEPARATOR } from "./journal_format.ts";
 const VERSION = 1;
 /** Stands in the key of a table's head where a row's key has its index. */
 const HEAD = "head";
+const KEY = new RegExp(`^${tableKey("(.*?)", "(.*)", `(${HEAD}|\\d{1,9})`)}$`, "s");
 
 /** A row stores the index of its state in this list. */
 export const DEPENDENCY_STATES = [
@@ -66,11 +67,8 @@ export class Table {
   /** The offset of a job that the head names by its id, once the leader has seen it. */
   offset: number | undefined;
 
-  constructor(readonly group: string, readonly name: string) {}
-
-  get key(): string {
-    return tableKey(this.group, this.name);
-  }
+  /** `key` is that of its head. */
+  constructor(readonly group: string, readonly name: string, readonly key: string) {}
 
   get isWaiting(): boolean {
     return this.head?.phase === "waiting" || this.head?.phase === "interrupted";
@@ -110,7 +108,7 @@ export class StoredDependencies {
     const key = tableKey(group, name);
     let table = this.tables.get(key);
     if (table === undefined) {
-      table = new Table(group, name);
+      table = new Table(group, name, key);
       this.tables.set(key, table);
       this.nameLength += key.length;
     }
@@ -125,9 +123,9 @@ export class StoredDependencies {
 
   /** Applies a put, or a delete (`null`). @throws {SyntaxError} */
   apply(key: string, value: Uint8Array | null): void {
-    const [place = "", group = "", ...name] = key.slice(PREFIX.dependency.length).split(SEPARATOR);
-    if (place !== HEAD && !/^\d{1,9}$/.test(place)) throw new SyntaxError("no dependency's key");
-    const table = this.open(group, name.join(SEPARATOR));
+    const [, place, group = "", name = ""] = KEY.exec(key) ?? [];
+    if (place === undefined) throw new SyntaxError("not the key of a dependency");
+    const table = this.open(group, name);
     if (place === HEAD) table.head = value && decodeHead(value);
     else {
       const before = table.rows[Number(place)];
@@ -176,7 +174,7 @@ export class StoredDependencies {
 
 /** The journal key of a table's head, or of its row at `place`. */
 export function tableKey(group: string, name: string, place: number | string = HEAD): string {
-  return PREFIX.dependency + [place, group, name].join(SEPARATOR);
+  return PREFIX.dependency + place + SEPARATOR + group + SEPARATOR + name;
 }
 
 export function encodeHead(head: TableHead): Uint8Array {
