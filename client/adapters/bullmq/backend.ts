@@ -11,17 +11,22 @@ import { ErrorCode, jobError, rangeOf, unsupported } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
 import { Events } from "./events.ts";
-import type { FlowEntry } from "./flows/flow_adds.ts";
-import { memberOf } from "./flows/flow_format.ts";
-import { byKey, checkCompletable, dependenciesOf, reasonOfChild } from "./flows/children.ts";
+import type { FlowEntry } from "../bullmq_flows/flow_adds.ts";
+import { memberOf } from "../bullmq_flows/flow_format.ts";
+import {
+  byKey,
+  checkCompletable,
+  dependenciesOf,
+  reasonOfChild,
+} from "../bullmq_flows/children.ts";
 import {
   type Children,
   type ChildType,
   type Pages,
   resultOfChild,
   STATES,
-} from "./flows/children.ts";
-import { Flows } from "./flows/flows.ts";
+} from "../bullmq_flows/children.ts";
+import { Flows } from "../bullmq_flows/flows.ts";
 import { JobChanges } from "./job_changes.ts";
 import { deduplicatedId, headerOf, idOf, jsonOf, notesOf, stateOf } from "./job_format.ts";
 import { hasLateChildren } from "./job_format.ts";

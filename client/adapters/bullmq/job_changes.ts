@@ -8,7 +8,7 @@ import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
 import { jobContent, untilFired } from "./adds.ts";
 import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
-import { partsOf, payloadOf } from "./flows/flow_format.ts";
+import { partsOf, payloadOf } from "../bullmq_flows/flow_format.ts";
 import { headerOf, jsonOf, type Notes, notesOf, stateOf } from "./job_format.ts";
 import { type Held, recordOf, referenceOf, type SharedQueue } from "./shared_queue.ts";
 

@@ -57,6 +57,12 @@ export const DIFFERENCES: readonly Difference[] = [
     isInClient: true,
     why: "It expects the refusal of later children and of options for failed ones, which now work.",
   },
+  {
+    release: "ff2336a",
+    suite: "interop",
+    test: "the backend reads or refuses every parameter of BullMQ's interface",
+    why: "It reads the backend's source, and expects the refusal of `moveToWaitingChildren`.",
+  },
   // The NestJS application is always bundled with today's client.
   ...[
     "retrying, promoting and rescheduling",

@@ -82,12 +82,13 @@ async function mutant(text: string, replacement: string): Promise<typeof bullmqB
   const folder = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${folder}/bullmq`);
-    for (const path of ["bullmq.ts", "bullmq/backend.ts", "bullmq/adds.ts"]) {
+    const parts = await Array.fromAsync(Deno.readDir(new URL("bullmq", ADAPTERS)));
+    for (const path of ["bullmq.ts", ...parts.map(({ name }) => `bullmq/${name}`)]) {
       const url = new URL(path, ADAPTERS);
       const resolved = (name: string) =>
         name.startsWith("@") ? import.meta.resolve(name) : new URL(name, url);
       let source = (await Deno.readTextFile(url))
-        .replace(/(?<=from ")(?!.*\/(?:backend|adds)\.ts)[^"]+/g, (name) => `${resolved(name)}`);
+        .replace(/(?<=from ")(?:\.\.\/|@felix\/)[^"]+/g, (name) => `${resolved(name)}`);
       if (path === "bullmq/adds.ts") {
         assert(source.includes(text), `${path} no longer has ${text}`);
         source = source.replace(text, replacement);

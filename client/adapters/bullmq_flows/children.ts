@@ -1,7 +1,7 @@
 // Answers BullMQ's questions about the children of a job, from its table or from its payload.
 
 import type { DependencyState } from "@felix/wire";
-import { ErrorCode, unsupported } from "../bullmq_types.ts";
+import { ErrorCode, unsupported } from "../bullmq/bullmq_types.ts";
 import { childOf, type ChildTable, countOf, type TableState } from "./child_table.ts";
 import { type Child, keyOf } from "./flow_format.ts";
 

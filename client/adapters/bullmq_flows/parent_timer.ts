@@ -2,9 +2,9 @@
 // Rule: each write is conditional on the revision that was read, so a wait ends only once.
 
 import type { JobEntry } from "@felix/wire";
-import { discard, jobContent, TAKEN_MS, untilFired } from "../adds.ts";
-import { type Header, headerOf } from "../job_format.ts";
-import type { SharedQueue } from "../shared_queue.ts";
+import { discard, jobContent, TAKEN_MS, untilFired } from "../bullmq/adds.ts";
+import { type Header, headerOf } from "../bullmq/job_format.ts";
+import type { SharedQueue } from "../bullmq/shared_queue.ts";
 import { type Child, failureOf } from "./flow_format.ts";
 
 /** `changed`: another process has written first. `drained`: the parent went with its children. */

@@ -2,11 +2,11 @@
 // table stays ready until its parent no longer waits, so any process can finish a release.
 
 import type { DependencyChange, DependencyEntry, JobEntry } from "@felix/wire";
-import { whileGrowing } from "../../../groups/worker/ack_batches.ts";
-import { discard } from "../adds.ts";
-import { JobChanges } from "../job_changes.ts";
-import { headerOf, idOf, lastFailedMs, NEVER_MS, stateOf } from "../job_format.ts";
-import type { SharedQueue } from "../shared_queue.ts";
+import { whileGrowing } from "../../groups/worker/ack_batches.ts";
+import { discard } from "../bullmq/adds.ts";
+import { JobChanges } from "../bullmq/job_changes.ts";
+import { headerOf, idOf, lastFailedMs, NEVER_MS, stateOf } from "../bullmq/job_format.ts";
+import type { SharedQueue } from "../bullmq/shared_queue.ts";
 import { changeOf, childOf, type ChildTable, countOf, type TableState } from "./child_table.ts";
 import { addMissing, openTable } from "./flow_adds.ts";
 import { type Child, failureOf, fits, keyOf, type Member, partsOf } from "./flow_format.ts";
@@ -72,7 +72,8 @@ export class TableParents {
       const [data, family] = partsOf(entry);
       if (!isWhole) {
         await openTable(table, headerOf(entry.block), family);
-        await addMissing(this.#queueOf, family);
+        const { entries } = await table.entries({}, 0);
+        await addMissing(this.#queueOf, { ...family, children: entries.map(childOf) });
       }
       const payload = payloadOf(data, { children: family.children });
       if (await rewrite(table.queue, entry, payload, { at: NEVER_MS })) return;
@@ -99,13 +100,13 @@ export class TableParents {
   /** Copies the outcomes into the payload, which outlives the table. */
   async #endWait(table: ChildTable, entry: JobEntry, failed: Child | undefined): Promise<Ending> {
     const [data, family] = partsOf(entry);
-    await addMissing(this.#queueOf, family);
     const { entries } = await table.entries({}, VALUE_BYTES);
     const known = new Map(family.children.map((child) => [keyOf(child), child]));
     const children = entries.map(childOf).map((child) => {
       const { failsParent, value } = known.get(keyOf(child)) ?? {};
       return { ...child, failsParent, value: child.value ?? value };
     });
+    await addMissing(this.#queueOf, { ...family, children });
     // A worker of 0.6.0 has written its result only into the payload, if the result is large.
     const missed = children.filter(({ value }, at) => value && !entries[at]?.value?.length);
     if (missed.length > 0) await table.write(missed.map((child) => changeOf(child, ["completed"])));
@@ -115,7 +116,7 @@ export class TableParents {
         children: children.map((each) => ({ ...each, value: undefined })),
       });
     }
-    if (!fits(payload)) payload = payloadOf(data, family);
+    if (!fits(payload)) payload = payloadOf(data, { children: family.children });
     const last = failed ? [failed] : lastEnded(entries);
     return await endWait(table.queue, entry, payload, last, { isReleased: true });
   }

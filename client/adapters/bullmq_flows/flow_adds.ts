@@ -2,12 +2,19 @@
 // is sent, and the first write holds them all, so that a worker can add what a producer left out.
 
 import type { JobContent, JobEntry } from "@felix/wire";
-import { toBytes } from "../../../internal/bytes.ts";
-import { JOB_OPTIONS } from "../../../jobs/queue_settings.ts";
-import { check, type FreeId, jobContent, plainPlan, TAKEN_MS } from "../adds.ts";
-import { type NewJob, noSharing, TABLES, unsupported } from "../bullmq_types.ts";
-import { felixId, type Header, headerOf, NEVER_MS, parentKeyOf, stateOf } from "../job_format.ts";
-import { mapBounded } from "../shared_queue.ts";
+import { toBytes } from "../../internal/bytes.ts";
+import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
+import { check, type FreeId, jobContent, plainPlan, TAKEN_MS } from "../bullmq/adds.ts";
+import { type NewJob, noSharing, TABLES, unsupported } from "../bullmq/bullmq_types.ts";
+import {
+  felixId,
+  type Header,
+  headerOf,
+  NEVER_MS,
+  parentKeyOf,
+  stateOf,
+} from "../bullmq/job_format.ts";
+import { mapBounded } from "../bullmq/shared_queue.ts";
 import { ChildTable } from "./child_table.ts";
 import { keyOf, lookUp, markOf, partsOf, payloadOf, tagOf } from "./flow_format.ts";
 import type { Family, FlowJob, Member, QueueOf } from "./flow_format.ts";
@@ -70,11 +77,8 @@ export async function addFlows(
   const all = await mapBounded(entries, async (entry) => {
     const { opts } = entry.jobData;
     const isLate = !keys.has(parentKeyOf(opts) ?? "");
-    return await nodeOf(
-      queueOf,
-      entry,
-      isLate && opts.parent ? await late.prepare(opts.parent) : undefined,
-    );
+    const parentTable = isLate && opts.parent ? await late.prepare(opts.parent) : undefined;
+    return await nodeOf(queueOf, entry, parentTable);
   });
   const nodes = newNodes(all);
   for (const node of all.filter((node) => node.parentTable && exists(node))) {

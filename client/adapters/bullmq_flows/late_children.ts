@@ -2,10 +2,10 @@
 // added before its parent counts it, so no parent waits for a job that a dead producer left out.
 
 import type { JobEntry } from "@felix/wire";
-import { ErrorCode, type JobOpts, noSharing, TABLES, unsupported } from "../bullmq_types.ts";
-import { JobChanges } from "../job_changes.ts";
-import { type Header, headerOf, parentKeyOf } from "../job_format.ts";
-import { entryOfHeld, mapBounded, type SharedQueue } from "../shared_queue.ts";
+import { ErrorCode, type JobOpts, noSharing, TABLES, unsupported } from "../bullmq/bullmq_types.ts";
+import { JobChanges } from "../bullmq/job_changes.ts";
+import { type Header, headerOf, parentKeyOf } from "../bullmq/job_format.ts";
+import { entryOfHeld, mapBounded, type SharedQueue } from "../bullmq/shared_queue.ts";
 import { ChildTable } from "./child_table.ts";
 import { type Child, childIn, keyOf, type Member, memberIn, type QueueOf } from "./flow_format.ts";
 

@@ -3,10 +3,10 @@
 // the child's queue has changed since the last check.
 
 import { type DependencyEntry, JOB_LIMITS } from "@felix/wire";
-import type { Answer } from "../../../jobs/queue_link.ts";
-import { felixId, headerOf } from "../job_format.ts";
-import { Lists } from "../lists.ts";
-import { mapBounded, pause, type SharedQueue } from "../shared_queue.ts";
+import type { Answer } from "../../jobs/queue_link.ts";
+import { felixId, headerOf } from "../bullmq/job_format.ts";
+import { Lists } from "../bullmq/lists.ts";
+import { mapBounded, pause, type SharedQueue } from "../bullmq/shared_queue.ts";
 import { childOf, ChildTable } from "./child_table.ts";
 import { lookUp, memberIn, outcomeOf, type QueueOf } from "./flow_format.ts";
 import type { PayloadParents } from "./payload_parents.ts";

@@ -2,10 +2,10 @@
 
 import type { DependencyChange, DependencyEntry, DependencyState, JobEntry } from "@felix/wire";
 import { JOB_LIMITS } from "@felix/wire";
-import { fromUtf8, toBytes } from "../../../internal/bytes.ts";
-import type { Answer, Body } from "../../../jobs/queue_link.ts";
-import { felixId, hasLateChildren, type Header, headerOf } from "../job_format.ts";
-import type { SharedQueue } from "../shared_queue.ts";
+import { fromUtf8, toBytes } from "../../internal/bytes.ts";
+import type { Answer, Body } from "../../jobs/queue_link.ts";
+import { felixId, hasLateChildren, type Header, headerOf } from "../bullmq/job_format.ts";
+import type { SharedQueue } from "../bullmq/shared_queue.ts";
 import { type Child, memberIn, parentOf, type QueueOf, VALUE_BYTES } from "./flow_format.ts";
 
 const REQUEST_BYTES = 1024 * 1024;

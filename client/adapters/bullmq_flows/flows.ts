@@ -2,11 +2,11 @@
 // process that ends a child reports it, and if none does, a worker of the parent's queue finds out.
 
 import type { DependencyChange, JobEntry } from "@felix/wire";
-import { discard, type FreeId } from "../adds.ts";
-import { TABLES, unsupported } from "../bullmq_types.ts";
-import { felixId, type Header, headerOf, jsonOf, stateOf } from "../job_format.ts";
-import { entryOfHeld, type Held, mapBounded, referenceOf } from "../shared_queue.ts";
-import type { SharedQueue } from "../shared_queue.ts";
+import { discard, type FreeId } from "../bullmq/adds.ts";
+import { TABLES, unsupported } from "../bullmq/bullmq_types.ts";
+import { felixId, type Header, headerOf, jsonOf, stateOf } from "../bullmq/job_format.ts";
+import { entryOfHeld, type Held, mapBounded, referenceOf } from "../bullmq/shared_queue.ts";
+import type { SharedQueue } from "../bullmq/shared_queue.ts";
 import { ChildTable } from "./child_table.ts";
 import { checkNoneFailed, type Children, childrenInList, childrenInTable } from "./children.ts";
 import { rangeOfChildren, resultOfChild, STATES } from "./children.ts";

@@ -2,10 +2,10 @@
 // and its payload has its data and then a line with its children.
 
 import type { DependencyState, JobEntry } from "@felix/wire";
-import { fromUtf8, toBytes } from "../../../internal/bytes.ts";
-import type { JobOpts } from "../bullmq_types.ts";
-import { hasFailedLast, type Header, headerOf, jsonOf, stateOf } from "../job_format.ts";
-import type { SharedQueue } from "../shared_queue.ts";
+import { fromUtf8, toBytes } from "../../internal/bytes.ts";
+import type { JobOpts } from "../bullmq/bullmq_types.ts";
+import { hasFailedLast, type Header, headerOf, jsonOf, stateOf } from "../bullmq/job_format.ts";
+import type { SharedQueue } from "../bullmq/shared_queue.ts";
 
 /** The size up to which a payload takes results, and a table one result. */
 export const VALUE_BYTES = 6_000_000;

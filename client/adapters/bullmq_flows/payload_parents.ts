@@ -2,8 +2,8 @@
 // before `deno_job_dependencies` (spec/jobs.md §11). Each outcome rewrites the parent's payload.
 
 import type { JobEntry } from "@felix/wire";
-import { type Header, headerOf, stateOf } from "../job_format.ts";
-import { mapBounded, type SharedQueue } from "../shared_queue.ts";
+import { type Header, headerOf, stateOf } from "../bullmq/job_format.ts";
+import { mapBounded, type SharedQueue } from "../bullmq/shared_queue.ts";
 import { addMissing } from "./flow_adds.ts";
 import { fits, keyOf, lookUp, outcomeOf, parentOf, partsOf } from "./flow_format.ts";
 import { type Child, type Family, type Member, payloadOf } from "./flow_format.ts";
