@@ -97,7 +97,7 @@ export class ShardGroups {
     this.finished = new FinishedJobs(on);
     this.actions = new JobActions(on, this.jobs, this.queries, this.finished);
     this.upserts = new ScheduleUpserts(on, this.jobs, (jobs) => this.actions.cancelUnstarted(jobs));
-    const unpark = (group: Group, offset: number) => this.actions.unpark(group, offset);
+    const unpark = (name: string, offset: number) => this.actions.unpark(this.group(name), offset);
     this.dependencies = new JobDependencies(on, this.jobs, this.queries, unpark);
     this.configs = new GroupConfigs(on.journal, this.jobs);
     this.#sweptMs = on.environment.nowMs();

@@ -17,7 +17,7 @@ export function writeBytes({ changes }: wire.DependencyWriteMessage): number {
 }
 
 export async function write(request: wire.DependencyWriteMessage, call: JournalCall): Reply {
-  const { groups, groups: { jobs, dependencies } } = call;
+  const { jobs, dependencies } = call.groups;
   const { group, table, id, offset, changes, action, request_id } = request;
   const { batch, jobBytes } = JOB_LIMITS;
   const isNamed = table.length > 0 && table.length <= MAX_TABLE_LENGTH;
@@ -30,7 +30,7 @@ export async function write(request: wire.DependencyWriteMessage, call: JournalC
   }
   if (!jobs.isEnabled) await jobs.enable();
   const job = offset === undefined ? id : Number(offset);
-  await dependencies.write(groups.group(group), { table, job, changes, action });
+  await dependencies.write(group, { table, job, changes, action });
   const page = emptyPage(dependencies.find(group, table), request_id);
   await call.shard.log!.confirm();
   return page;

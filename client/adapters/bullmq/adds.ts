@@ -149,7 +149,10 @@ export class Adds {
       parent && late.prepare(parent),
     ]);
     let header = id === own ? plan.header : { ...plan.header, id: own };
-    if (parentTable) header = { ...header, id: own, flow: crypto.randomUUID(), parentTable };
+    if (parentTable) {
+      const source = this.#queue.qualifiedName;
+      header = { ...header, id: own, flow: crypto.randomUUID(), parentTable, source };
+    }
     if (format.stateOf(last) !== "unknown") {
       if (parentTable) await late.repeated(this.#queue, header, last);
       return own;

@@ -102,7 +102,7 @@ export class Backend {
     this.#opts = opts;
     this.#open = open;
     this.#unused = unused;
-    this.qualifiedName = `${queue.prefix}:${queue.name}`;
+    this.qualifiedName = queue.qualifiedName;
     this.#changes = new JobChanges(queue, this.#outlast);
     this.#claims = new Claims(queue, opts, this.#changes);
     this.#flows = new Flows(queue, (name, prefix) => this.forQueue(name, prefix).#queue);

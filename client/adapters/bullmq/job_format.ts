@@ -39,6 +39,8 @@ export interface Header {
   readonly tabled?: boolean | undefined;
   /** Of a child that was added after its parent: the name of the parent's table. */
   readonly parentTable?: string | undefined;
+  /** With `parentTable`: the qualified name of its queue, which tells it from a restored copy. */
+  readonly source?: string | undefined;
   /** Of a parent: its table has ended its wait, and so has all outcomes. */
   readonly isReleased?: boolean | undefined;
   /** Only of a parent: whether it waits for children. */

@@ -51,7 +51,7 @@ export class ChildTable {
 
   /** Tells it from the tables of all queues. */
   get key(): string {
-    return `${this.queue.prefix}:${this.queue.name} ${this.name}`;
+    return `${this.queue.qualifiedName} ${this.name}`;
   }
 
   /** Names its job in a request. */

@@ -4,7 +4,7 @@
 import type { JobContent, JobEntry } from "@felix/wire";
 import { toBytes } from "../../internal/bytes.ts";
 import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
-import { check, type FreeId, jobContent, plainPlan, TAKEN_MS } from "../bullmq/adds.ts";
+import { check, discard, type FreeId, jobContent, plainPlan, TAKEN_MS } from "../bullmq/adds.ts";
 import { type NewJob, noSharing, TABLES, unsupported } from "../bullmq/bullmq_types.ts";
 import {
   felixId,
@@ -27,6 +27,8 @@ const MAX_BYTES = 7_000_000;
 const TABLED_BYTES = 14;
 /** See `Header.isOneOfMany`. */
 const MANY = 50;
+/** The codes after which a caller expects that nothing was added. */
+const REFUSALS = ["limit_exceeded", "forbidden"];
 /** The options that a parent can apply only with a table. */
 const NEED_TABLES = [
   "continueParentOnFailure",
@@ -102,7 +104,11 @@ export async function addFlows(
     return undefined;
   }
   const jobs = first ? [first, ...others] : others;
-  await send(queueOf, others, jobs);
+  await send(queueOf, others, jobs).catch(async (error) => {
+    // After any other failure the outcome is unknown, and a worker adds the rest.
+    if (first && REFUSALS.includes(error.code)) await takeBack(queueOf, first, others);
+    throw error;
+  });
   for (const job of jobs.filter(({ header }) => header.parentTable)) {
     await late.added(queueIn(queueOf, job), job.header);
   }
@@ -179,6 +185,7 @@ function jobsOf(nodes: readonly Node[], tabled: boolean): [FlowJob | undefined, 
     const role = {
       waits: children && true,
       parentTable,
+      source: parentTable && `${member.prefix}:${member.queue}`,
       tabled: tabled || undefined,
       isOneOfMany: siblings > MANY || undefined,
     };
@@ -203,6 +210,22 @@ async function send(
     await openTable(table, job.header, partsOf(job)[1]);
   });
   await addJobs(queueOf, jobs.filter(({ header }) => !header.waits));
+}
+
+/** Removes the jobs of a call that have been added and do not run, parents first. */
+async function takeBack(
+  queueOf: QueueOf,
+  first: FlowJob,
+  others: readonly FlowJob[],
+): Promise<void> {
+  const remove = async (job: FlowJob): Promise<void> => {
+    const entry = await lookUp(queueOf, job);
+    if (entry === undefined || headerOf(entry.block).flow !== job.header.flow) return;
+    await discard(queueIn(queueOf, job), entry);
+  };
+  await remove(first);
+  await mapBounded(others.filter(({ header }) => header.waits), remove);
+  await mapBounded(others.filter(({ header }) => !header.waits), remove);
 }
 
 /** Resolves to whether all jobs were new. */

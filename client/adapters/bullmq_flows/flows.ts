@@ -19,7 +19,7 @@ import { PayloadParents } from "./payload_parents.ts";
 import { failAtNextStart, TableParents } from "./table_parents.ts";
 
 /** The states that an outcome replaces: a child that runs again may end differently. */
-const AFTER_A_RUN = ["absent", "pending", "completed", "failed", "ignored"] as const;
+const AFTER_A_RUN = ["pending", "completed", "failed", "ignored"] as const;
 
 type Job = readonly [queue: SharedQueue, entry: JobEntry];
 
@@ -81,7 +81,7 @@ export class Flows {
     const table = await ChildTable.ofParent(this.#queueOf, header);
     if (table === undefined || end.outcome === undefined) return undefined;
     const child = { ...childIn(this.#queue, header), ...end };
-    const state = await this.#tables.store(table, child, AFTER_A_RUN);
+    const state = await this.#tables.store(table, child, this.#orUncounted(header, AFTER_A_RUN));
     if (state.status === "missing") return undefined;
     const follow = () => this.#tables.follow(table, child, state);
     return { isLast: state.status === "ready", follow };
@@ -97,7 +97,7 @@ export class Flows {
     const end = outcomeOf(childIn(this.#queue, header), await this.#queue.entry(referenceOf(job)));
     if (end.outcome === "completed") end.value ??= value;
     if (end.outcome !== undefined) {
-      await this.#tell(this.#queue, header, end, ["absent", "pending"]);
+      await this.#tell(this.#queue, header, end, this.#orUncounted(header, ["pending"]));
     }
   }
 
@@ -206,6 +206,11 @@ export class Flows {
     });
   }
 
+  /** A later child may end before its parent counts it. */
+  #orUncounted({ source }: Header, states: DependencyChange["from"]): DependencyChange["from"] {
+    return source === this.#queue.qualifiedName ? [...states, "absent"] : states;
+  }
+
   async #removeTree(root: Job, others: readonly Job[]): Promise<boolean> {
     const [queue, entry] = root;
     const header = headerOf(entry.block);
@@ -234,7 +239,9 @@ export class Flows {
     const pages = await Promise.all(states.map((state) => all.scan(state, 0, Infinity, false)));
     const found = await mapBounded(pages.flatMap((page) => page.children), async (child) => {
       const entry = await lookUp(this.#queueOf, child);
-      const isOwn = tagOf(headerOf(entry?.block).flow) === (child.tag ?? ownTag);
+      const { flow, opts: { parent } } = headerOf(entry?.block);
+      // A restored copy of a parent lists the children of the original.
+      const isOwn = tagOf(flow) === (child.tag ?? ownTag) && parent?.queue === job[0].qualifiedName;
       if (entry === undefined || !isOwn || stateOf(entry) === "unknown") return null;
       return [this.#queueOf(child.queue, child.prefix), entry] as const;
     });

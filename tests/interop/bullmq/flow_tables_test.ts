@@ -9,7 +9,18 @@ import { DevBroker } from "../../support/servers.ts";
 import type { Untyped } from "./library.ts";
 import { Stage } from "./scenes.ts";
 
-const QUEUES = ["cost", "pages", "native", "stale", "released", "refused"];
+const QUEUES = [
+  "cost",
+  "pages",
+  "native",
+  "stale",
+  "released",
+  "refused",
+  "tick",
+  "full",
+  "live",
+  "copy",
+];
 const CHECKS = { stalledInterval: 100 };
 
 // BullMQ leaves short timers running.
@@ -139,6 +150,45 @@ Deno.test("BullMQ's flows with tables", async (test) => {
     one.worker(valuesOf, CHECKS);
     await poll(() => job.isCompleted());
     assertEquals((await one.queue.getJob(job.id)).returnvalue, [7]);
+  });
+
+  await step(
+    "a scheduler's job that has waited outlives its scheduler",
+    "tick",
+    async (one, two) => {
+      await one.queue.upsertJobScheduler("hourly", { every: 3_600_000 });
+      const job = await one.worker(null).getNextJob("token");
+      await two.queue.add("leaf", {}, parentOf(job));
+      assert(await job.moveToWaitingChildren("token"));
+      await (await two.worker(null).getNextJob("token")).moveToCompleted(7, "token", false);
+      await one.queue.upsertJobScheduler("hourly", { pattern: "0 0 1 1 *" });
+      assertEquals([await job.getState(), await valuesOf(job)], ["waiting", [7]]);
+    },
+  );
+
+  await step("a flow that is refused leaves no job", "full", async (one, two) => {
+    using _full = watch((type) => {
+      if (type !== "deno.dependency_write") return;
+      throw Object.assign(new Error("job memory"), { code: "limit_exceeded" });
+    });
+    await assertRejects(() => addFlow(one, two, 3), Error, "job memory");
+    assertEquals([await one.queue.count(), await two.queue.count()], [0, 0]);
+  });
+
+  await step("copies of a flow's jobs leave the originals alone", "live", async (one, two) => {
+    await using copy = new Stage("copy", {}, one.backend);
+    const { job } = await addFlow(one, two, 1);
+    const late = await two.queue.add("late", {}, parentOf(job));
+    const linkOf = (name: string) => (client.queue(name) as Untyped).link();
+    const { jobs, scope } = await linkOf(copy.name);
+    for (const { id, queueName } of [job, late]) {
+      const page = await (await linkOf(queueName)).askFirst("deno.job_get", { id });
+      const { payload, block, due_ms: at_ms } = page.jobs[0];
+      await jobs.add(scope, [{ job: { id, payload, block, at_ms }, to: 0 }], "queue.add", {});
+    }
+    assertEquals(await copy.queue.remove(job.id), 1);
+    await (await copy.worker(null).getNextJob("token")).moveToCompleted(7, "token", false);
+    assertEquals([await two.queue.count(), await valuesOf(job)], [2, []]);
   });
 
   await step("a child that cannot join its parent is not added", "refused", async (one, two) => {

@@ -149,9 +149,12 @@ export class GroupJobs {
 
   /** Whether a job waits for its first run. */
   isUnstarted(offset: number): boolean {
-    const { tracker } = this.#progress;
+    const { tracker, stepOwner } = this.#progress;
     const held = tracker.held.get(offset);
-    return this.stateOf(offset) === "waiting" && !wasLost(held) && !tracker.isResumed(offset) &&
+    // A job that has parked has used no attempt, but has entries.
+    const hasEntries = this.#on.journal.jobs.steps.sizesOf(stepOwner, offset) !== undefined;
+    return this.stateOf(offset) === "waiting" && !hasEntries && !wasLost(held) &&
+      !tracker.isResumed(offset) &&
       tracker.attemptsOf(offset) === Number(isPrefetched(held)) && !this.#letters.has(offset);
   }
 

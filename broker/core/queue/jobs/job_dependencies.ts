@@ -2,7 +2,6 @@
 // under its own lock, and a head under its table's. Every answer is read after its writes are
 // committed, so of two simultaneous writes, at least one sees the table become ready.
 
-import type { Group } from "../group/group.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import { decodeDependency, encodeDependency } from "../journal/stored_dependencies.ts";
 import { encodeHead, tableKey } from "../journal/stored_dependencies.ts";
@@ -56,7 +55,7 @@ interface Page<Item> {
 }
 
 /** See `JobActions.unpark`. */
-type Unpark = (group: Group, offset: number) => Promise<boolean>;
+type Unpark = (group: string, offset: number) => Promise<boolean>;
 
 export class JobDependencies {
   readonly #on: GroupShard;
@@ -89,24 +88,22 @@ export class JobDependencies {
   }
 
   /** @throws {GroupRefused | StorageError} */
-  write(group: Group, request: TableWrite): Promise<void> {
+  write(group: string, request: TableWrite): Promise<void> {
     const { table: name, job, changes, action } = request;
-    const headKey = tableKey(group.name, name);
+    const headKey = tableKey(group, name);
     const keys = changes.map((change) => nameOf(change) + name);
     const changesHead = action !== undefined || changes.some(({ ends_wait }) => ends_wait);
-    const mayCreate = job !== undefined && (changesHead || !this.find(group.name, name));
+    const mayCreate = job !== undefined && (changesHead || !this.find(group, name));
     const bytes = changes.reduce((sum, each) => sum + bytesOf(each), 0);
     const write = async (): Promise<void> => {
-      const table = this.find(group.name, name);
+      const table = this.find(group, name);
       if (table === undefined && !mayCreate) return;
       if (table === undefined) await this.#create(group, name, job ?? "", changes);
       else await this.#change(table, this.#admit(table, changes));
       await this.#act(group, request);
     };
     const locked = changesHead || mayCreate ? [headKey, ...keys] : keys;
-    return group.forActions.operate(() =>
-      this.#jobs.change([], () => this.#locks.run(locked, write), bytes)
-    );
+    return this.#jobs.change([], () => this.#locks.run(locked, write), bytes);
   }
 
   /** @throws {StorageError} */
@@ -199,7 +196,7 @@ export class JobDependencies {
   }
 
   async #create(
-    group: Group,
+    group: string,
     name: string,
     job: string | number,
     changes: readonly DependencyChange[],
@@ -207,7 +204,7 @@ export class JobDependencies {
     if (typeof job === "number" && job >= this.#on.shard.tail) throw invalid("no such job");
     this.#on.memory.admitToFinish(CHARGES.dependencyTable, SHARES.children);
     this.#created++;
-    const table = this.#stored.open(group.name, name);
+    const table = this.#stored.open(group, name);
     try {
       const admitted = this.#admit(table, changes);
       await allEnded([this.#setHead(table, { job, phase: "new" }), this.#change(table, admitted)]);
@@ -248,8 +245,8 @@ export class JobDependencies {
     ]);
   }
 
-  async #act(group: Group, { table: name, job, action }: TableWrite): Promise<void> {
-    const table = this.find(group.name, name);
+  async #act(group: string, { table: name, job, action }: TableWrite): Promise<void> {
+    const table = this.find(group, name);
     if (action === undefined || !table?.head) return;
     const { head } = table;
     if (action === "delete") return await this.#delete(table);

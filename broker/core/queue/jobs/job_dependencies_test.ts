@@ -18,7 +18,7 @@ function ended(id: string, fields: Partial<DependencyChange> = {}): DependencyCh
 }
 
 function write(world: GroupWorld, request: Partial<TableWrite>) {
-  return world.groups.dependencies.write(world.group(), { table: "t", changes: [], ...request });
+  return world.groups.dependencies.write("workers", { table: "t", changes: [], ...request });
 }
 
 const tableOf = (world: GroupWorld, name = "t") => world.groups.dependencies.find("workers", name);
