@@ -60,6 +60,8 @@ const RENAMED: Readonly<Record<string, string>> = {
   Start: "SubscribeStart",
   Condition: "CacheCondition",
 };
+/** The choices of words that interfaces refer to by name. */
+const NAMED_WORDS = ["RoutingMapping", "JobState", "DependencyState", "ReplacedState"];
 
 function typeOf(shape: JsonShape): string {
   const named = NAMED.get(shape);
@@ -79,7 +81,7 @@ function typeOf(shape: JsonShape): string {
     case "uint":
       return "number";
     case "word":
-      return name === "RoutingMapping" || name === "JobState"
+      return name !== undefined && NAMED_WORDS.includes(name)
         ? name
         : shape.words.map((word) => `"${word}"`).join(" | ");
     case "list":
@@ -116,7 +118,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     objects++;
     assertMembers(name, shape.members.map(memberText));
   }
-  assertEquals(objects, 39);
+  assertEquals(objects, 43);
 });
 
 Deno.test("every message is in the Message union, and every interface has a schema", () => {

@@ -12,6 +12,9 @@ export type DependencyState =
   | "removed"
   | "drained";
 
+/** A state that a change may replace. */
+export type ReplacedState = DependencyState | "absent";
+
 /** A job that another job depends on. `source` and `id` name it within its table. */
 export interface Dependency {
   /** The queue of the job, in the client's spelling. */
@@ -29,7 +32,7 @@ export interface Dependency {
 /** A conditional write of one dependency. */
 export interface DependencyChange extends Dependency {
   /** The states that it replaces. A dependency with another `tag` counts as `absent`. */
-  readonly from: readonly (DependencyState | "absent")[];
+  readonly from: readonly ReplacedState[];
   /** Makes a waiting table ready, although other dependencies are pending. */
   readonly ends_wait?: boolean;
 }
@@ -42,6 +45,22 @@ export interface DependencyEntry extends Dependency {
   readonly index: number;
   /** Rises with each write in the shard. */
   readonly version: bigint;
+}
+
+/** How many dependencies of a table are in one state. */
+export interface DependencyCount {
+  /** The state. */
+  readonly state: DependencyState;
+  /** At least 1. */
+  readonly count: number;
+}
+
+/** A queue with pending dependencies. */
+export interface DependencySource {
+  /** The queue, in the client's spelling. */
+  readonly source: string;
+  /** Changes when it gains a pending dependency. */
+  readonly revision: string;
 }
 
 /** Changes a table of dependencies; answered by `deno.dependency_page`. */
@@ -83,7 +102,7 @@ export interface DependencyPageMessage extends WithRequestId {
   /** A table is `ready` if its job waits, and no longer has to. */
   readonly status: "missing" | "idle" | "waiting" | "ready";
   /** The number of dependencies in each state that has any. */
-  readonly counts: readonly { readonly state: DependencyState; readonly count: number }[];
+  readonly counts: readonly DependencyCount[];
   /** At most 1,024 entries, or about 1 MiB. */
   readonly entries: readonly DependencyEntry[];
   /** The `start` of the next page; absent after the last. */
@@ -106,8 +125,8 @@ export interface DependencySurveyMessage extends WithRequestId {
   readonly type: "deno.dependency_survey";
   /** The names of up to 1,024 ready tables. */
   readonly ready: readonly string[];
-  /** The sources with pending dependencies. A `revision` changes when its source gains one. */
-  readonly sources: readonly { readonly source: string; readonly revision: string }[];
+  /** The sources with pending dependencies. */
+  readonly sources: readonly DependencySource[];
   /** Pending dependencies, without their values. */
   readonly entries: readonly DependencyEntry[];
   /** Continues `sources` or `entries`; absent after the last page. */

@@ -198,8 +198,8 @@ Deno.test("a message schema has at most 30 members, all with distinct names", ()
     assertEquals(names.length <= 30 && !names.includes("type"), true, type);
     assertEquals(new Set(names).size, names.length, type);
   }
-  // The count covers every message of spec/wire.md §4 and spec/jobs.md §6 and §10.
-  assertEquals(SCHEMAS.size, 158);
+  // The count covers every message of spec/wire.md §4 and spec/jobs.md §6, §10 and §12.
+  assertEquals(SCHEMAS.size, 163);
 });
 
 Deno.test("a shard assignment always encodes `replicas`, even if the list is empty", () => {

@@ -396,3 +396,40 @@ export const KAFKA_TOPIC_ENDS: JsonShape = object(
   required("topic", TEXT),
   required("offsets", list(KAFKA_OFFSET)),
 );
+
+const DEPENDENCY_STATES = [
+  "pending",
+  "completed",
+  "failed",
+  "ignored",
+  "dropped",
+  "removed",
+  "drained",
+];
+export const DEPENDENCY_STATE = word(...DEPENDENCY_STATES);
+export const REPLACED_STATE = word(...DEPENDENCY_STATES, "absent");
+
+const DEPENDENCY = [
+  required("source", TEXT),
+  required("id", TEXT),
+  required("tag", U32),
+  required("state", DEPENDENCY_STATE),
+  optional("value", BYTES),
+];
+
+export const DEPENDENCY_CHANGE = object(
+  ...DEPENDENCY,
+  required("from", list(REPLACED_STATE)),
+  optional("ends_wait", BOOL),
+);
+
+export const DEPENDENCY_ENTRY = object(
+  ...DEPENDENCY,
+  required("table", TEXT),
+  required("index", U32),
+  required("version", U64),
+);
+
+export const DEPENDENCY_COUNT = object(required("state", DEPENDENCY_STATE), required("count", U32));
+
+export const DEPENDENCY_SOURCE = object(required("source", TEXT), required("revision", TEXT));

@@ -1,26 +1,17 @@
 // Tables of dependencies (spec/jobs.md §12), members in the order they are written.
 
-import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
-import { type MessageSchema, object, word } from "./json_schema.ts";
+import {
+  DEPENDENCY_CHANGE,
+  DEPENDENCY_COUNT,
+  DEPENDENCY_ENTRY,
+  DEPENDENCY_SOURCE,
+  DEPENDENCY_STATE,
+} from "../messages/value_shapes.ts";
+import { BOOL, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
+import { type MessageSchema, word } from "./json_schema.ts";
 import { GROUP } from "./schema_job_steps.ts";
 
-const STATES = ["pending", "completed", "failed", "ignored", "dropped", "removed", "drained"];
-const STATE = required("state", word(...STATES));
 const TABLE = required("table", TEXT);
-const SOURCE = required("source", TEXT);
-const DEPENDENCY = [
-  SOURCE,
-  required("id", TEXT),
-  required("tag", U32),
-  STATE,
-  optional("value", BYTES),
-];
-const CHANGE = object(
-  ...DEPENDENCY,
-  required("from", list(word(...STATES, "absent"))),
-  optional("ends_wait", BOOL),
-);
-const ENTRY = object(...DEPENDENCY, TABLE, required("index", U32), required("version", U64));
 
 export const JOB_DEPENDENCY_MESSAGES: readonly MessageSchema[] = [
   message(
@@ -29,7 +20,7 @@ export const JOB_DEPENDENCY_MESSAGES: readonly MessageSchema[] = [
     TABLE,
     optional("id", TEXT),
     optional("offset", U64),
-    required("changes", list(CHANGE)),
+    required("changes", list(DEPENDENCY_CHANGE)),
     optional("action", word("wait", "release", "delete")),
   ),
   message(
@@ -38,15 +29,15 @@ export const JOB_DEPENDENCY_MESSAGES: readonly MessageSchema[] = [
     TABLE,
     required("start", U32),
     required("limit", U32),
-    optional("state", word(...STATES)),
+    optional("state", DEPENDENCY_STATE),
     optional("with_values", BOOL),
   ),
   message(
     "deno.dependency_page",
     required("request_id", U64),
     required("status", word("missing", "idle", "waiting", "ready")),
-    required("counts", list(object(STATE, required("count", U32)))),
-    required("entries", list(ENTRY)),
+    required("counts", list(DEPENDENCY_COUNT)),
+    required("entries", list(DEPENDENCY_ENTRY)),
     optional("next", U32),
   ),
   message("deno.dependency_scan", ...GROUP, optional("source", TEXT), optional("after", U64)),
@@ -54,8 +45,8 @@ export const JOB_DEPENDENCY_MESSAGES: readonly MessageSchema[] = [
     "deno.dependency_survey",
     required("request_id", U64),
     required("ready", list(TEXT)),
-    required("sources", list(object(SOURCE, required("revision", TEXT)))),
-    required("entries", list(ENTRY)),
+    required("sources", list(DEPENDENCY_SOURCE)),
+    required("entries", list(DEPENDENCY_ENTRY)),
     optional("next", U64),
   ),
 ];
