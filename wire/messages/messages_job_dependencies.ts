@@ -101,7 +101,7 @@ export interface DependencyPageMessage extends WithRequestId {
   readonly type: "deno.dependency_page";
   /** A table is `ready` if its job waits, and no longer has to. */
   readonly status: "missing" | "idle" | "waiting" | "ready";
-  /** The number of dependencies in each state that has any. */
+  /** The number of dependencies by state. States without dependencies are omitted. */
   readonly counts: readonly DependencyCount[];
   /** At most 1,024 entries, or about 1 MiB. */
   readonly entries: readonly DependencyEntry[];
