@@ -97,9 +97,9 @@ function cutFrom({ log, commit, outbox, term }: MemberState, index: number): voi
 export function onSnapshotRequest(state: MemberState, request: Message & SnapshotRequest): void {
   hearLeader(state, request.from);
   const { from, index, indexTerm, totalBytes } = request;
-  // If the snapshot is beyond the commit index that the leader last reported, that index is
-  // outdated. Treat it as unknown until the next append request.
-  if (index > state.leaderCommit) state.leaderCommit = Infinity;
+  // A chunk carries no commit index, and the last reported one may have waited for a connection.
+  // Unless the snapshot is old, treat that index as unknown until the next append request.
+  if (index > Math.min(state.commit, state.leaderCommit)) state.leaderCommit = Infinity;
   if (index <= state.commit) return answerPiece(state, from, index, 0, true);
   if (!state.incoming?.continues(request)) {
     state.incoming = new IncomingSnapshot(index, indexTerm, totalBytes);

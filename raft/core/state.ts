@@ -101,7 +101,7 @@ export interface MemberState {
   commit: number;
   /**
    * The commit index that the leader last reported, which may be beyond this member's log.
-   * `Infinity` if the leader has since sent a snapshot beyond that index.
+   * `Infinity` if the leader has since sent a snapshot beyond that index or beyond `commit`.
    */
   leaderCommit: number;
   electionDueMs: number;
