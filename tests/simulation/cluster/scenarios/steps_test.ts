@@ -462,13 +462,18 @@ export const SCENARIOS: Scenarios = {
     let runs = 0;
     const many = (job: HandlerJob, length: number) =>
       Promise.all(Array.from({ length }, (_, at) => job.step(`${at}`, () => void runs++)));
+    const unstorable = () => {
+      const cycle: unknown[] = [++runs];
+      cycle.push(cycle);
+      return cycle;
+    };
     const handlers = [
       (job: HandlerJob) => many(job, 1000).then(() => job.step("over", () => runs++)),
       (job: HandlerJob) => many(job, 997).then(() => job.children("over", parts, [1])),
       (job: HandlerJob) =>
         Promise.all([
           job.step("a", fail),
-          job.step("b", () => sleep(50).then(() => BigInt(++runs))),
+          job.step("b", () => sleep(50).then(unstorable)),
         ]),
     ];
     const outcomes = [];
