@@ -48,6 +48,7 @@ step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 2 --jobs 1
 step sim-backup gate idle - deno task sim-backup --seeds 20
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
+step mutants-apply gate idle - deno task test tests/simulation/mutation_test.ts
 step scenarios full idle - deno task test tests/simulation
 step crashes full idle - deno task sim --crashes
 step raft-seeds full idle - deno task sim --seeds 100

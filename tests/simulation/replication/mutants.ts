@@ -21,7 +21,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the longest log wins an election, regardless of its generation",
     file: "rules/best_log.ts",
-    from: "newest > others || newest === others && one.end > other.end",
+    from: "newest > others || (newest === others && one.end > other.end)",
     to: "newest >= 0 && others >= 0 && one.end > other.end",
     profile: "rivals",
   },
