@@ -67,8 +67,16 @@ async function step(what: string, run: () => Promise<unknown>): Promise<void> {
   print(`${what}: ${records} records, ${jobs?.completed ?? 0} jobs, no failed call`);
 }
 
+/** Restarts all members at once, between moves: a shard's handover would wait for their return. */
+async function restartControlPlanes(root?: string): Promise<void> {
+  await cluster.ask("POST", "/v1/placement/pause");
+  await cluster.settled();
+  await cluster.controlPlane.restart(root);
+  await cluster.ask("POST", "/v1/placement/resume");
+}
+
 async function upgrade(): Promise<void> {
-  await step("control planes upgraded", () => cluster.controlPlane.restart());
+  await step("control planes upgraded", () => restartControlPlanes());
   for (const broker of cluster.brokers) {
     await step(`${broker.id} upgraded`, async () => {
       assertEquals(await broker.terminate(), 0);
@@ -86,7 +94,7 @@ if (isRecent) {
       broker.start({ root });
     });
   }
-  await step("control planes downgraded", () => cluster.controlPlane.restart(root));
+  await step("control planes downgraded", () => restartControlPlanes(root));
   await upgrade();
 }
 await step("features finalized", async () => {
