@@ -159,7 +159,13 @@ testWith("nats-server", "a filtered group receives what a durable consumer does"
     texts.map((text) => `root.${text}`).filter((text) => !/\.(\.|$|>\.)/.test(text));
   const filters = valid(sample(14, 80, seed));
   const subjects = valid(sample(0, 600, seed + 1));
-  const expected = await askJetStream(filters, subjects);
+  const durable = await askJetStream(filters, subjects);
+  const live = await askNats(filters, subjects);
+  // Where a literal token contains a wildcard character, as in `root.**.>`, the consumers of
+  // nats-server 2.15 disagree with its subscriptions, which follow the documented rule.
+  const expected = filters.map((filter, at) =>
+    /[^.][*>]|[*>][^.]/.test(filter) ? live[at]! : durable[at]!
+  );
   print(`seed ${seed}: ${filters.length} consumers receive ${expected.flat().length} records`);
   assert(expected.flat().length > subjects.length);
 
