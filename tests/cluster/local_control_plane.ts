@@ -91,6 +91,11 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.#folder.path;
   }
 
+  /** The variables with which it was started. */
+  get env(): ServerProcessOptions["env"] {
+    return this.#options.env;
+  }
+
   get logs(): string {
     return this.#process.stdout + this.#process.stderr;
   }
@@ -118,11 +123,10 @@ export class LocalControlPlane implements AsyncDisposable {
     await this.#process.stop();
   }
 
-  /** Restarts the control plane with the code in `root`, by default this checkout's. */
-  async restart(root?: string): Promise<void> {
+  async restart(): Promise<void> {
     await this.stop();
     await Deno.remove(`${this.state}/controlplane.json`).catch(() => {});
-    this.#process = new ServerProcess({ ...this.#options, root });
+    this.#process = new ServerProcess(this.#options);
     this.#access = await this.#process.serving(`${this.state}/controlplane.json`);
   }
 

@@ -11,6 +11,7 @@ import { poll } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
+import { SeparateMembers } from "../separate_members.ts";
 import { CacheLoad } from "./cache_load.ts";
 import { LONG_TIMEOUTS } from "./timing.ts";
 import { JobLoad } from "./job_load.ts";
@@ -40,6 +41,9 @@ await using cluster = await ReplicatedCluster.start({
   hasDefaults: true,
   settings: LONG_TIMEOUTS,
 });
+await cluster.controlPlane.stop();
+await using planes = new SeparateMembers(cluster.controlPlane);
+await planes.start(root);
 await cluster.createStream("quorum", 3);
 await cluster.ask("POST", "/v1/tenants/t1/namespaces/ns/streams", {
   ...{ stream: "leader", kind: "Stream", delivery: "AtLeastOnce", durable: true },
@@ -67,16 +71,10 @@ async function step(what: string, run: () => Promise<unknown>): Promise<void> {
   print(`${what}: ${records} records, ${jobs?.completed ?? 0} jobs, no failed call`);
 }
 
-/** Restarts all members at once, between moves: a shard's handover would wait for their return. */
-async function restartControlPlanes(root?: string): Promise<void> {
-  await cluster.ask("POST", "/v1/placement/pause");
-  await cluster.settled();
-  await cluster.controlPlane.restart(root);
-  await cluster.ask("POST", "/v1/placement/resume");
-}
-
 async function upgrade(): Promise<void> {
-  await step("control planes upgraded", () => restartControlPlanes());
+  for (const member of planes.members) {
+    await step(`control plane ${member.id} upgraded`, () => planes.restart(member));
+  }
   for (const broker of cluster.brokers) {
     await step(`${broker.id} upgraded`, async () => {
       assertEquals(await broker.terminate(), 0);
@@ -94,7 +92,9 @@ if (isRecent) {
       broker.start({ root });
     });
   }
-  await step("control planes downgraded", () => restartControlPlanes(root));
+  for (const member of planes.members) {
+    await step(`control plane ${member.id} downgraded`, () => planes.restart(member, root));
+  }
   await upgrade();
 }
 await step("features finalized", async () => {
