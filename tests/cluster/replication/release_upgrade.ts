@@ -31,6 +31,8 @@ const { from, transport } = parseArgs({
 if (!releases.includes(from)) throw new TypeError(`--from takes one of ${releases.join(", ")}`);
 /** Releases before 0.3.0 have no steps, and their control planes cannot rejoin after an upgrade. */
 const isRecent = releases.indexOf(from) >= releases.indexOf("8a08cea");
+/** Releases before 0.4.0 have no mode `shared`. */
+const fsyncMode = releases.indexOf(from) >= releases.indexOf("f3f60c3") ? "shared" : "on_commit";
 
 await using checkout = await temporaryFolder("felix-release-");
 const root = checkout.path;
@@ -39,7 +41,10 @@ await using cluster = await ReplicatedCluster.start({
   root,
   hasControlGroup: true,
   hasDefaults: true,
-  settings: LONG_TIMEOUTS,
+  settings: {
+    ...LONG_TIMEOUTS,
+    brokers: { ...LONG_TIMEOUTS.brokers, FELIX_DURABLE_FSYNC_MODE: fsyncMode },
+  },
 });
 await cluster.controlPlane.stop();
 await using planes = new SeparateMembers(cluster.controlPlane);
