@@ -20,6 +20,7 @@ interface AccessFile {
   readonly members: readonly {
     readonly id: number;
     readonly api: string;
+    readonly raft: string;
     readonly metrics: string;
     readonly pid: number;
   }[];

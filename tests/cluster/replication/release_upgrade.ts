@@ -42,13 +42,13 @@ await using cluster = await ReplicatedCluster.start({
   hasControlGroup: true,
   hasDefaults: true,
   settings: {
-    ...LONG_TIMEOUTS,
+    // The first tokens must last for the whole test.
+    controlPlane: { ...LONG_TIMEOUTS.controlPlane, FELIX_EXCHANGE_TOKEN_TTL_SECONDS: "3600" },
     brokers: { ...LONG_TIMEOUTS.brokers, FELIX_DURABLE_FSYNC_MODE: fsyncMode },
   },
 });
-await cluster.controlPlane.stop();
 await using planes = new SeparateMembers(cluster.controlPlane);
-await planes.start(root);
+await planes.takeOver(root);
 await cluster.createStream("quorum", 3);
 await cluster.ask("POST", "/v1/tenants/t1/namespaces/ns/streams", {
   ...{ stream: "leader", kind: "Stream", delivery: "AtLeastOnce", durable: true },
