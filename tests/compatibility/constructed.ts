@@ -10,6 +10,7 @@ import type * as v3 from "./released/8a08cea/client.ts";
 import type * as v5 from "./released/9c3673e/client.ts";
 import type * as v0 from "./released/a769997/client.ts";
 import type * as v2 from "./released/baf0b31/client.ts";
+import type * as v7 from "./released/df9b334/client.ts";
 import type * as v4 from "./released/f3f60c3/client.ts";
 import type * as v6 from "./released/ff2336a/client.ts";
 
@@ -72,4 +73,12 @@ export type Of060 = [
   Kept<v6.HandlerJob, now.HandlerJob>,
   Kept<v6.WorkflowJob, now.WorkflowJob>,
   Kept<v6.ScheduleInfo, now.ScheduleInfo>,
+];
+
+export type Of070 = [
+  Kept<v7.Claim, now.Claim>,
+  Kept<v7.CacheEntry, now.CacheEntry>,
+  Kept<v7.CacheStats, now.CacheStats>,
+  Kept<v7.QueueSettings, now.QueueSettings>,
+  Kept<v7.WorkflowJob, now.WorkflowJob>,
 ];

@@ -9,6 +9,7 @@ import * as v3 from "./recipes/8a08cea.ts";
 import * as v5 from "./recipes/9c3673e.ts";
 import * as v0 from "./recipes/a769997.ts";
 import * as v2 from "./recipes/baf0b31.ts";
+import * as v7 from "./recipes/df9b334.ts";
 import * as v4 from "./recipes/f3f60c3.ts";
 import * as v6 from "./recipes/ff2336a.ts";
 import type { Given } from "./recipes/given.ts";
@@ -46,6 +47,11 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "a debounce in 0.6.0": [v6.debounce, ["sent to ada and bob"]],
   "a step's error in 0.6.0": [v6.declined, ["declined: no funds"]],
   "a rerun in 0.6.0": [v6.rerun, ["job_dead", "shipped to Oslo"]],
+  "touch and clear in 0.7.0": [v7.touchAndClear, ["true", "true", "1"]],
+  "a limited cache in 0.7.0": [v7.limitedCache, ["1 0 0 0"]],
+  "a view in 0.7.0": [v7.view, ["true"]],
+  "a wider queue in 0.7.0": [v7.widerQueue, ["200"]],
+  "a wider stream in 0.7.0": [v7.widerStream, ["true"]],
 };
 
 function textOf(value: unknown): string {
