@@ -1,8 +1,9 @@
 // However a broker is started, its heap and budgets follow its container's limit or
-// `FELIX_MEMORY_BYTES`. The limit is a file in a private mount namespace, which needs root.
+// `FELIX_MEMORY_BYTES`.
 
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
 import { shellCommand } from "../../deploy/npm/bundles.ts";
+import { cannotMount, inContainer, LIMIT, OWN_CGROUP, V1_ROOT } from "../support/container.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { cleanEnvironment } from "../support/server_process.ts";
@@ -10,21 +11,6 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 import { succeed, testWith } from "./program.ts";
 
 const MIB = 2 ** 20;
-const LIMIT = 512 * MIB;
-/** Shell commands that write the limit where a process of this machine looks for it. */
-const OWN_CGROUP = `v1=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)
-  v2=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/self/cgroup)
-  mkdir -p "$v1" "$v2"; echo ${LIMIT} | tee "$v1/memory.limit_in_bytes" > "$v2/memory.max"`;
-/** Shell commands that write the limit where Docker has it under cgroup v1. */
-const V1_ROOT = `mkdir /sys/fs/cgroup/memory
-  echo ${LIMIT} > /sys/fs/cgroup/memory/memory.limit_in_bytes`;
-const cannotMount = Deno.build.os !== "linux" ||
-  !new Deno.Command("sh", { args: ["-c", "unshare --mount true"] }).outputSync().success;
-
-function inContainer(cgroups: string, command: readonly string[]): string[] {
-  const script = `mount -t tmpfs none /sys/fs/cgroup; ${cgroups}; exec "$@"`;
-  return ["unshare", "--mount", "sh", "-ec", script, "sh", ...command];
-}
 
 function start([program, ...args]: readonly string[], env: Record<string, string> = {}) {
   return new Deno.Command(program!, {

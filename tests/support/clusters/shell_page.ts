@@ -39,9 +39,9 @@ const SERVERS = {
   server: "broker/machine/main.ts",
 };
 
-/** Installs a `felix` script in `folder`; its servers write their pids to `folder/pids`. */
-export async function installFelix(folder: string): Promise<void> {
-  const path = (module: string) => new URL(module, REPOSITORY_ROOT).pathname;
+/** Installs the `felix` of `root` in `folder`; its servers write their pids to `folder/pids`. */
+export async function installFelix(folder: string, root = REPOSITORY_ROOT): Promise<void> {
+  const path = (module: string) => new URL(module, root).pathname;
   const run = `exec '${Deno.execPath()}' run --quiet --no-check -A --config '${path("deno.json")}'`;
   const servers = Object.entries(SERVERS).map(([name, module]) =>
     `${name}) shift; echo $$ >> '${folder}/pids'; ${run} '${path(module)}' "$@" ;;`
