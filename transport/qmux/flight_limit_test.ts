@@ -9,6 +9,8 @@ const FRAME_BYTES = 16_000;
 class Sender {
   readonly limit = new FlightLimit();
   readonly #answers: { sequence: bigint; atMs: number }[] = [];
+  /** The peer answers only at multiples of this time, if it is set. */
+  pauseMs = 0;
   #nowMs = 0;
   #freeMs = 0;
   #sentBytes = 0;
@@ -39,7 +41,8 @@ class Sender {
   }
 
   #ping() {
-    const atMs = Math.max(this.#freeMs, this.#nowMs) + this.roundTripMs;
+    const dueMs = Math.max(this.#freeMs, this.#nowMs) + this.roundTripMs;
+    const atMs = this.pauseMs === 0 ? dueMs : Math.ceil(dueMs / this.pauseMs) * this.pauseMs;
     this.#answers.push({ sequence: ++this.#sequence, atMs });
     this.limit.pinged(this.#sequence, this.#sentBytes, this.#nowMs);
   }
@@ -101,4 +104,14 @@ Deno.test("flight limit: the delay of a busy peer does not slow the start of a f
   sender.roundTripMs += 15;
   sender.run(167);
   assertLess(16e6, sender.limit.sendLimit);
+});
+
+Deno.test("flight limit: a peer that blocks its event loop is not taken for a slow link", () => {
+  fc.assert(fc.property(RATE, fc.integer({ min: 400, max: 1000 }), (bytesPerMs, pauseMs) => {
+    const sender = new Sender(bytesPerMs, 3);
+    sender.run(3000);
+    sender.pauseMs = pauseMs;
+    sender.run(pauseMs);
+    assertLess(0.7, sender.run(5 * pauseMs).share);
+  }));
 });
