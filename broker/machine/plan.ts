@@ -204,5 +204,7 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
     variables[name] = variables[name]!
       .replace(/(?<=:)[1-9]\d*$/, (port) => `${own(Number(port), worker)}`);
   }
-  return { ...variables, ...heapVariables(variables) };
+  // A heap limit reserves nothing, so the control plane's memory is not subtracted from it.
+  const part = memoryBytes !== undefined && { FELIX_MEMORY_BYTES: `${memoryBytes / workers}` };
+  return { ...variables, ...heapVariables({ ...variables, ...part }) };
 }

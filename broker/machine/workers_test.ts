@@ -49,11 +49,11 @@ Deno.test("the first worker uses the machine's id, ports and data; others get th
   ]);
 });
 
-Deno.test("workers split what the control plane leaves, and get half of that as their heap", () => {
+Deno.test("workers split what the control plane leaves, and half of the machine for their heaps", () => {
   const machine = { ...MACHINE, memoryBytes: (160 + 4 * 512) * 2 ** 20 };
   const variables = brokerVariables(machine, { FELIX_MEMORY_BYTES: `${machine.memoryBytes}` });
   assertEquals(variables["FELIX_MEMORY_BYTES"], `${2 ** 29}`);
-  assertEquals(variables["DENO_V8_FLAGS"], "--max-old-space-size=256");
+  assertEquals(variables["DENO_V8_FLAGS"], "--max-old-space-size=276");
   assertEquals(brokerVariables(MACHINE, {})["FELIX_MEMORY_BYTES"], undefined);
 });
 

@@ -7,6 +7,7 @@ import { totalmem } from "node:os";
 import process from "node:process";
 import { getHeapStatistics } from "node:v8";
 import { HEAP_SHARE } from "./heap_size.ts";
+import { containerLimitBytes } from "./memory_limit.ts";
 
 const MIB = 1024 * 1024;
 /** The most that V8 sets aside for new objects. It reports a limit that includes this. */
@@ -17,6 +18,8 @@ const PROCESS_BYTES = 160 * MIB;
 const CONTROL_PLANE_BYTES = 160 * MIB;
 /** The rest is for tables that are being doubled, and for what the allocator has not returned. */
 const POOL_SHARE = 0.7;
+/** Jobs and keys may both grow before the memory is measured again. */
+const SPARE_SHARE = 1 / 2;
 /** Shares of the heap. */
 const BUDGETS = {
   jobs: { share: 3 / 5, maxMib: Infinity },
@@ -39,7 +42,11 @@ export function isHeapCapped(memoryBytes: number): boolean {
 export function machineMemoryBytes(): number {
   const { state } = Deno.permissions.querySync({ name: "sys", kind: "systemMemoryInfo" });
   if (state !== "granted") return Infinity;
-  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  // Without a launcher or all permissions, only the runtime can read a limit: its own cgroup's.
+  const mayRead = (["read", "run", "ffi"] as const)
+    .every((name) => Deno.permissions.querySync({ name }).state === "granted");
+  const limitBytes = mayRead ? containerLimitBytes() : Infinity;
+  return Math.min(totalmem(), limitBytes, process.constrainedMemory() || Infinity);
 }
 
 /** The memory of each of the `workers` brokers that `felix server` starts on a machine. */
@@ -51,6 +58,11 @@ export function memoryOfWorker(machineBytes: number, workers: number): number {
 export function poolBytes(memoryBytes: number, workers: number): number {
   const ownBytes = memoryBytes / workers;
   return MIB * Math.ceil(POOL_SHARE * Math.max(ownBytes - PROCESS_BYTES, ownBytes / 4) / MIB);
+}
+
+/** What one of a broker's `workers` may add to its entries, going by the memory in real use. */
+export function spareBytes(memoryBytes: number, workers: number): number {
+  return SPARE_SHARE * (memoryBytes - Deno.memoryUsage().rss) / workers;
 }
 
 /** The default of a budget, in whole mebibytes. */

@@ -1,5 +1,6 @@
 // Shares one worker's memory among its budgets (spec/operations.md §3.15). Jobs and keys cannot be
 // evicted, so each may take what the other leaves, and caches shrink to make room for both.
+// Beyond the pool, they may take memory that the process really leaves unused.
 // A budget that the operator has set never changes, but what it holds counts against the others.
 
 /** Resident bytes for each byte of jobs, which leave much garbage between collections. */
@@ -17,6 +18,8 @@ export interface Budget {
   readonly usedBytes: number;
   /** What a refusal tells the operator to do. */
   advice?: string;
+  /** Set by the pool, for the owner to call before it refuses an entry. */
+  review?: () => void;
 }
 
 /** A budget whose owner evicts entries at its limit. */
@@ -28,7 +31,7 @@ export interface Evictable {
   resize(budgetBytes: number): void;
 }
 
-/** A budget in the pool. Its size at the start is the most that it ever gets. */
+/** A budget in the pool. Only that of the keys can grow beyond its size at the start. */
 export interface Member<Kind> {
   readonly budget: Kind;
   /** Whether the operator has set its size. */
@@ -38,6 +41,8 @@ export interface Member<Kind> {
 export interface PoolOptions {
   /** What all entries may take together. */
   readonly poolBytes: number;
+  /** Measures how much the entries may still grow, even beyond `poolBytes`. */
+  readonly spareBytes: () => number;
   /** Whether more memory would not raise the heap limit. */
   readonly isHeapCapped: boolean;
   readonly jobs: Member<Budget>;
@@ -51,23 +56,28 @@ export interface PoolOptions {
 export class MemoryPool {
   readonly #options: PoolOptions;
   readonly #maxJobBytes: number;
-  readonly #maxKeyBytes: number;
   readonly #heapBytes: number;
   readonly #fixedCaches: readonly Evictable[];
   readonly #shrinkingCaches: readonly { readonly cache: Evictable; readonly maxBytes: number }[];
   readonly #maxCacheBytes: number;
+  #balancedKeyBytes = 0;
 
   constructor(options: PoolOptions) {
     const { jobs, keys, counters, caches } = options;
     this.#options = options;
     this.#maxJobBytes = jobs.budget.budgetBytes;
-    this.#maxKeyBytes = keys.budget.budgetBytes;
     this.#heapBytes = counters.budgetBytes;
     this.#fixedCaches = caches.filter(({ isFixed }) => isFixed).map(({ budget }) => budget);
     this.#shrinkingCaches = caches.filter(({ isFixed }) => !isFixed)
       .map(({ budget }) => ({ cache: budget, maxBytes: budget.budgetBytes }));
     this.#maxCacheBytes = this.#shrinkingCaches.reduce((sum, { maxBytes }) => sum + maxBytes, 0);
     this.balance();
+    // A shard that has just loaded its keys must not wait for the next regular balance.
+    keys.budget.review = () => {
+      if (keys.budget.usedBytes > this.#balancedKeyBytes + FLOOR * options.poolBytes) {
+        this.balance();
+      }
+    };
   }
 
   /** Sets each budget to what the others leave now. */
@@ -75,9 +85,13 @@ export class MemoryPool {
     const { poolBytes, isHeapCapped, jobs, keys, counters } = this.#options;
     const heapAdvice = isHeapCapped ? MORE_HEAP : MORE_MEMORY;
     const sharedBytes = this.#fixedCaches.reduce((left, { bytes }) => left - bytes, poolBytes);
-    const roomBytes = sharedBytes - CACHE_FLOOR * this.#maxCacheBytes;
+    const plannedBytes = sharedBytes - CACHE_FLOOR * this.#maxCacheBytes;
     const jobBytes = JOB_WEIGHT * jobs.budget.usedBytes;
     const keyBytes = keys.budget.usedBytes;
+    const isFilling = jobBytes + keyBytes > plannedBytes / 2;
+    const measuredBytes = isFilling ? jobBytes + keyBytes + this.#options.spareBytes() : -Infinity;
+    const roomBytes = Math.max(plannedBytes, measuredBytes);
+    this.#balancedKeyBytes = keyBytes;
 
     if (!jobs.isFixed) {
       const inPool = leftOf(poolBytes, (roomBytes - keyBytes) / JOB_WEIGHT);
@@ -86,8 +100,7 @@ export class MemoryPool {
       jobs.budget.advice = jobs.budget.budgetBytes === inPool ? MORE_MEMORY : heapAdvice;
     }
     if (!keys.isFixed) {
-      const inPool = leftOf(poolBytes, roomBytes - jobBytes);
-      keys.budget.budgetBytes = Math.min(inPool, this.#maxKeyBytes);
+      keys.budget.budgetBytes = leftOf(poolBytes, roomBytes - jobBytes);
       keys.budget.advice = MORE_MEMORY;
     }
     counters.budgetBytes = leftOf(this.#heapBytes, this.#heapBytes - jobs.budget.usedBytes);

@@ -5,13 +5,16 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { MemoryPool } from "./memory_pool.ts";
 
 /** A pool of 1,600 bytes, of which a cache keeps 100. */
-function poolOf({ fixed = "", heapBytes = 10_000, isHeapCapped = false } = {}) {
+function poolOf(
+  { fixed = "", heapBytes = 10_000, isHeapCapped = false, spareBytes = -Infinity } = {},
+) {
   const jobs = { budgetBytes: 1200, usedBytes: 0, advice: "unchanged" };
-  const keys = { budgetBytes: 1600, usedBytes: 0, advice: "unchanged" };
+  const keys = { budgetBytes: 1600, usedBytes: 0, advice: "unchanged", review() {} };
   const counters = { budgetBytes: heapBytes, usedBytes: 0, advice: "unchanged" };
   const values = new ValueMemory(400);
   const pool = new MemoryPool({
     poolBytes: 1600,
+    spareBytes: () => spareBytes,
     isHeapCapped,
     jobs: { budget: jobs, isFixed: fixed.includes("jobs") },
     keys: { budget: keys, isFixed: fixed.includes("keys") },
@@ -65,4 +68,13 @@ Deno.test("jobs and counters share the heap, and name it if more memory would no
   keys.usedBytes = counters.usedBytes = 100;
   assertEquals([balanced()[0], counters.budgetBytes], [400, 300]);
   assertMatch(jobs.advice + counters.advice, /max-old-space-size.*max-old-space-size/);
+});
+
+Deno.test("keys that a start has loaded beyond the pool may grow while memory is unused", () => {
+  for (const [spareBytes, expected] of [[600, 2600], [-600, 1500]] as const) {
+    const { keys, values } = poolOf({ spareBytes });
+    keys.usedBytes = 2000;
+    keys.review();
+    assertEquals([keys.budgetBytes, values.budgetBytes], [expected, 100]);
+  }
 });

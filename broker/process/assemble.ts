@@ -12,7 +12,7 @@ import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
-import { heapLimitBytes, isHeapCapped, poolBytes } from "../memory/budgets.ts";
+import { heapLimitBytes, isHeapCapped, poolBytes, spareBytes } from "../memory/budgets.ts";
 import { MemoryPool } from "../memory/memory_pool.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
@@ -93,6 +93,7 @@ export function makeParts(
   const { memoryBytes = Number.MAX_SAFE_INTEGER, sharedBudgets = [] } = settings;
   const pool = new MemoryPool({
     poolBytes: poolBytes(memoryBytes, settings.workers),
+    spareBytes: () => spareBytes(memoryBytes, settings.workers),
     isHeapCapped: isHeapCapped(memoryBytes),
     jobs: {
       budget: catalog.groups?.jobs ?? { budgetBytes: 0, usedBytes: 0 },

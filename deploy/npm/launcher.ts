@@ -1,12 +1,11 @@
 #!/usr/bin/env node
 // The `felix` command that npm installs. It runs the requested bundle with the package's Deno,
-// forwards signals and exits with its status. Node runs this file on its own, so it imports nothing
-// from Felix.
+// forwards signals and exits with its status. Node runs this file on its own, so it imports only a
+// bundle beside it.
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { totalmem } from "node:os";
 import { delimiter, dirname, join, sep } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
@@ -22,8 +21,7 @@ interface Programs {
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const SERVERS = ["server", "broker", "controlplane", "dev"];
-/** Where a container has its limit under cgroup v1. Deno does not look there. */
-const V1_LIMIT = "/sys/fs/cgroup/memory/memory.limit_in_bytes";
+const { memoryVariable } = await import(new URL("memory_limit.js", import.meta.url).href);
 
 /** Finds the Deno that npm installed beside this package, else the one on the PATH. */
 function findDeno(): string {
@@ -50,23 +48,12 @@ function commandLine(): string {
   return isOnPath ? "felix" : byPath;
 }
 
-/** The container's memory limit under cgroup v1, if it is below the machine's memory. */
-function v1LimitBytes(): string | undefined {
-  try {
-    const text = readFileSync(V1_LIMIT, "utf8").trim();
-    return Number(text) < totalmem() ? text : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** The variables that tell the command `name` its memory, and size a broker's heap by it. */
 function memoryVariables(name: string, deno: string): NodeJS.ProcessEnv {
-  const bytes = process.env["FELIX_MEMORY_BYTES"] || v1LimitBytes();
-  const memory = bytes === undefined ? {} : { FELIX_MEMORY_BYTES: bytes };
+  const memory = { FELIX_MEMORY_BYTES: memoryVariable() };
+  if (memory.FELIX_MEMORY_BYTES === "") return {};
   // The other servers size the heaps of the brokers that they start.
   if (name !== "broker") return memory;
-  if (bytes === undefined) return { DENO_USE_CGROUPS: "1" };
   const ask = ["run", "--no-config", "-E", join(HERE, "heap_size.js")];
   const { stdout } = spawnSync(deno, ask, { env: { ...process.env, ...memory }, encoding: "utf8" });
   return { ...memory, ...stdout && { DENO_V8_FLAGS: stdout } };

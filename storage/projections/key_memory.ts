@@ -19,6 +19,8 @@ export interface KeyMemory {
   usedBytes: number;
   /** What a refusal tells the operator to do; default: to raise `FELIX_KEY_MEMORY_BYTES`. */
   readonly advice?: string;
+  /** Called before a new key is admitted or refused, so that the owner can adjust the budget. */
+  readonly review?: () => void;
   /** A further budget, for the keys that are in the heap. */
   readonly heap?: KeyMemory;
 }
@@ -38,6 +40,7 @@ export class KeyAccount {
   /** Whether the log must refuse new keys. */
   get isFull(): boolean {
     if (this.#memory === undefined) return false;
+    this.#memory.review?.();
     if (this.#heap?.isFull) return true;
     const { budgetBytes, usedBytes } = this.#memory;
     return this.#bytes >= SHARE * (budgetBytes - usedBytes + this.#bytes) &&

@@ -59,9 +59,12 @@ Deno.test({
     const task = [Deno.execPath(), "task", "-q", "broker", "--print-config"];
     const env = { FELIX_CONTROLPLANE_URL: "http://127.0.0.1:1" };
     const measured = await outputOf(inContainer(OWN_CGROUP, task), env);
+    const atRoot = await outputOf(inContainer(V1_ROOT, task), env);
     const given = await outputOf(task, { ...env, FELIX_MEMORY_BYTES: `${LIMIT}` });
     // The budget is an eighth of a heap limit that is somewhat below half of the memory.
-    for (const printed of [measured, given]) assertLess(mibIn(printed, "stream_memory_bytes"), 32);
+    for (const printed of [measured, atRoot, given]) {
+      assertLess(mibIn(printed, "stream_memory_bytes"), 32);
+    }
   },
 });
 
@@ -80,7 +83,9 @@ async function install(folder: string): Promise<void> {
   for (const [name, text] of Object.entries(files)) {
     await Deno.writeTextFile(`${folder}/${name}`, text);
   }
-  for (const source of ["deploy/npm/launcher", "broker/memory/heap_size"]) {
+  for (
+    const source of ["deploy/npm/launcher", "broker/memory/heap_size", "broker/memory/memory_limit"]
+  ) {
     const output = `${folder}/${source.split("/").at(-1)}.js`;
     const flags = ["--quiet", "--source-map", "none", "--output", output];
     const path = new URL(`${source}.ts`, REPOSITORY_ROOT).pathname;
