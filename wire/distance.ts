@@ -1,5 +1,6 @@
-// What this implementation adds to the protocol for long and slow links: adds that do not wait for
-// each other's responses (spec/jobs.md §3), and reports that an upload is moving (spec/wire.md §3).
+// What this implementation adds to the protocol for long and slow links: adds and cache requests
+// that do not wait for each other's responses (spec/jobs.md §3, spec/wire.md §4.6), and reports
+// that an upload is moving (spec/wire.md §3).
 
 import type { ByteWriter } from "./byte_writer.ts";
 import { beginFrame, endFrame } from "./frame.ts";
@@ -8,6 +9,8 @@ import { beginFrame, endFrame } from "./frame.ts";
 export const DENO_FEATURE_PIPELINED_ADDS = 0x10;
 /** Bit of `deno_features`: the broker reports progress while a frame arrives slowly. */
 export const DENO_FEATURE_UPLOAD_PROGRESS = 0x20;
+/** Bit of `deno_features`: a request on a key may have `follows`, and a clear `first` and `keep`. */
+export const DENO_FEATURE_KEY_ORDER = 0x80;
 /** The whole payload of a frame that reports an upload's progress. It answers no request. */
 const UPLOAD_PROGRESS = 2;
 

@@ -67,10 +67,13 @@ export interface CacheScope {
 
 /** A stream, as far as a request that follows another one needs to know it. */
 export interface SendingStream {
+  readonly broker: string;
   readonly usable: boolean;
   /** Whether `call` or an earlier request is unanswered, even if its caller has given up. */
   owes(call: CacheCall): boolean;
-  send(call: CacheCall, requestId: number, nowMs: number): void;
+  /** Whether `call` may be sent behind requests of other kinds on its key. */
+  keepsOrderOf(call: CacheCall): boolean;
+  send(call: CacheCall, requestId: number, nowMs: number, follows?: number): void;
 }
 
 /** A request that uses the general codec instead of the fast path. */
@@ -114,7 +117,7 @@ export class CacheRequest implements CallWork {
     this.effect = KINDS[kind].turn === "read" ? "read" : mayRepeat ? "repeatable" : "once";
   }
 
-  /** Whether the request needs a stream that has offered versions. */
+  /** Whether the request has a version in its response. */
   get isVersioned(): boolean {
     return this.other?.feature === "cacheConditional";
   }

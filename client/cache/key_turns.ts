@@ -1,18 +1,21 @@
 // Makes one client's calls on a key of one cache take effect in call order (spec/client.md §9).
-// Rule: calls run together only if they all read, or are all puts or all adds on one stream.
-// Any other call waits until the earlier calls on its key have settled. Pure.
+// Rule: calls run together only if they all read, or are all on one stream. Calls of different kinds
+// also need a broker that lets none overtake a failed one. Any other call waits. Pure.
 
 import { Deque } from "../internal/deque.ts";
 
 /** The map of lanes is copied after at least this many deletions. */
 const RENEWAL_DELETIONS = 1024;
 
-/** With which calls on its key a call may be in flight: those of the same kind, unless `alone`. */
+/** Calls of one kind on a key may be in flight together at any broker, unless it is `alone`. */
 export type TurnKind = "read" | "put" | "add" | "alone";
 
 /** One call's place among the calls on its key. */
 export class Turn<Call> {
   state: "waiting" | "running" | "over" = "waiting";
+  /** The number of the first turn in this one's run of turns of the same kind. */
+  run = 0;
+  isSent = false;
 
   constructor(
     readonly lane: Lane<Call>,
@@ -30,19 +33,33 @@ class Lane<Call> {
   /** The turn that began last. */
   last: Turn<Call> | null = null;
   waiting: Deque<Turn<Call>> | null = null;
-  /** Puts that must be sent again, once no other put is in flight. */
+  /** Calls that must be sent again, once no other is in flight. */
   refused: Turn<Call>[] | null = null;
   turns = 0;
   /** The number of the newest put that a broker has acknowledged. */
   stored = -1;
+  /** The number of the newest write that has or may have taken effect. */
+  written = -1;
+  /** The newest run in which a call has succeeded. */
+  answeredRun = -1;
+  /** While calls of several kinds are in flight: the last turn before the newest run. */
+  boundary: Turn<Call> | null = null;
+  /** How many running calls have been sent, the stream of the first, and its request id. */
+  sent = 0;
+  stream: object | null = null;
+  firstId = 0;
+  /** Whether a running call has failed or taken another stream, so that no other kind may follow. */
+  isBroken = false;
+  /** A barrier that has let the calls pass, and takes a turn again before the next call. */
+  passed: Barrier<Call> | null = null;
   isAdvancing = false;
 
   constructor(readonly key: string) {}
 }
 
 /** An action that takes its turn on a key, or on all keys with a prefix. */
-class Barrier<Call> {
-  readonly turns: Turn<Call>[] = [];
+export class Barrier<Call> {
+  readonly turns = new Set<Turn<Call>>();
   /** The earlier barriers and the keys that it still waits for. */
   blockers = 1;
   readonly followers: Barrier<Call>[] = [];
@@ -50,15 +67,22 @@ class Barrier<Call> {
   constructor(readonly prefix: string | null, readonly begin: () => void) {}
 
   unblock(): void {
-    if (--this.blockers === 0) this.begin();
+    if (--this.blockers > 0) return;
+    this.blockers = Infinity;
+    this.begin();
   }
 }
 
 /** What `KeyTurns` makes of a call that had to wait. */
 export interface TurnHost<Call> {
   start(call: Call): void;
-  /** Sends `call` behind `last` on the same stream; false if that is not possible now. */
-  follow(call: Call, last: Call): boolean;
+  /**
+   * Sends `call` behind `last` on the same stream; false if that is not possible now. With
+   * `follows`, the broker must refuse it if a request on its key has failed since that id.
+   */
+  follow(call: Call, last: Call, follows: number | undefined): boolean;
+  /** Fails a call that cannot be sent again, because a later one may have overtaken it. */
+  giveUp(call: Call): void;
   /** Completes a refused put whose value a later put has replaced. */
   supersede(call: Call): void;
 }
@@ -89,20 +113,44 @@ export class KeyTurns<Call> {
     return turn;
   }
 
+  /** Notes that a call was sent, so that others can follow it. */
+  sent(turn: Turn<Call>, stream: object, requestId: number): void {
+    const { lane } = turn;
+    if (turn.state === "over") return;
+    if (!turn.isSent) lane.sent++;
+    turn.isSent = true;
+    if (lane.stream === null) {
+      lane.stream = stream;
+      lane.firstId = requestId;
+    }
+    if (lane.stream !== stream) lane.isBroken = true;
+    if (lane.waiting?.size) this.advance(turn);
+  }
+
+  /** Notes that an attempt has ended without a result, and whether it may have taken effect. */
+  failed({ lane, kind, number }: Turn<Call>, isInDoubt: boolean): void {
+    lane.isBroken = true;
+    if (isInDoubt && kind !== "read") lane.written = Math.max(lane.written, number);
+  }
+
   /** Ends a call's turn, whether it has begun or not. */
   leave(turn: Turn<Call>, hasSucceeded: boolean): void {
-    const { lane } = turn;
-    if (turn.state === "running") lane.running--;
-    turn.state = "over";
-    if (hasSucceeded && turn.kind === "put") lane.stored = Math.max(lane.stored, turn.number);
+    const { lane, kind, number } = turn;
+    if (hasSucceeded && turn.state === "running") {
+      if (kind === "put") lane.stored = Math.max(lane.stored, number);
+      if (kind !== "read") lane.written = Math.max(lane.written, number);
+      lane.answeredRun = Math.max(lane.answeredRun, turn.run);
+      if (lane.boundary === turn && !lane.isBroken) lane.boundary = null;
+    }
+    stop(turn, "over");
     this.advance(turn);
   }
 
-  /** Takes back a put that must be sent again; it must not overwrite a later one. */
+  /** Starts a failed call again, as soon as that keeps the order. */
   retry(turn: Turn<Call>): void {
     const { lane } = turn;
-    lane.running--;
-    turn.state = "waiting";
+    if (turn.kind !== "put" && lane.boundary === null) return this.#host.start(turn.call!);
+    stop(turn, "waiting");
     (lane.refused ??= []).push(turn);
     this.advance(turn);
   }
@@ -116,7 +164,7 @@ export class KeyTurns<Call> {
     lane.isAdvancing = false;
     if (lane.running > 0) return;
     // A map's outgrown tables keep their lanes until a full collection, and must not keep values.
-    lane.last = null;
+    lane.last = lane.boundary = null;
     if (this.#lanes.get(lane.key) !== lane) return;
     this.#lanes.delete(lane.key);
     // Deletions make a map reallocate its table, in the old generation once the map has aged.
@@ -127,9 +175,12 @@ export class KeyTurns<Call> {
 
   /**
    * Calls `run` once the earlier calls on the target's keys have settled. Later calls on them wait
-   * until the returned function is called, which may also be before `run`.
+   * until `lift` is called, which may also be before `run`.
    */
-  barrier(target: { readonly key: string } | { readonly prefix: string }, run: () => void) {
+  barrier(
+    target: { readonly key: string } | { readonly prefix: string },
+    run: () => void,
+  ): Barrier<Call> {
     const prefix = "prefix" in target ? target.prefix : null;
     const barrier = new Barrier<Call>(prefix, run);
     const lanes = "key" in target
@@ -138,12 +189,21 @@ export class KeyTurns<Call> {
     if (prefix !== null) this.#follow(barrier, prefix);
     for (const lane of lanes) this.#block(lane, barrier);
     barrier.unblock();
-    return (): void => {
-      barrier.blockers = Infinity;
-      this.#barriers.delete(barrier);
-      for (const turn of barrier.turns.splice(0)) this.leave(turn, false);
-      for (const follower of barrier.followers.splice(0)) follower.unblock();
-    };
+    return barrier;
+  }
+
+  lift(barrier: Barrier<Call>): void {
+    barrier.blockers = Infinity;
+    this.#barriers.delete(barrier);
+    for (const turn of barrier.turns) this.leave(turn, false);
+    for (const follower of barrier.followers) follower.unblock();
+  }
+
+  /** Lets the calls pass that wait behind a barrier's running `turn`. Later calls wait again. */
+  letPass(turn: Turn<Call>): void {
+    turn.barrier!.turns.delete(turn);
+    turn.lane.passed = turn.barrier;
+    this.leave(turn, false);
   }
 
   /** Makes `barrier` wait for the earlier ones whose keys may be among its own. */
@@ -158,6 +218,10 @@ export class KeyTurns<Call> {
 
   #laneOf(key: string): Lane<Call> {
     const known = this.#lanes.get(key);
+    if (known?.passed) {
+      if (this.#barriers.has(known.passed)) this.#block(known, known.passed);
+      known.passed = null;
+    }
     if (known !== undefined) return known;
     const lane = new Lane<Call>(key);
     this.#lanes.set(key, lane);
@@ -170,7 +234,7 @@ export class KeyTurns<Call> {
 
   #block(lane: Lane<Call>, barrier: Barrier<Call>): void {
     const turn = new Turn(lane, lane.turns++, "alone", null, barrier);
-    barrier.turns.push(turn);
+    barrier.turns.add(turn);
     if (!lane.waiting?.size && mayBegin(turn)) return begin(turn);
     barrier.blockers++;
     (lane.waiting ??= new Deque()).push(turn);
@@ -188,6 +252,10 @@ export class KeyTurns<Call> {
       lane.waiting!.shift();
       return true;
     }
+    if (next.number < (next.kind === "read" ? lane.written : lane.answeredRun)) {
+      this.#host.giveUp(next.call!);
+      return true;
+    }
     if (next.kind === "put" && next.number < lane.stored) {
       this.#host.supersede(next.call!);
       return true;
@@ -203,8 +271,10 @@ export class KeyTurns<Call> {
   #pipeline(next: Turn<Call>): boolean {
     const { lane } = next;
     const last = lane.last!;
-    if (next.kind === "alone" || next.kind !== last.kind || last.state !== "running") return false;
-    if (!this.#host.follow(next.call!, last.call!)) return false;
+    if (next.call === null || last.call === null || last.state !== "running") return false;
+    const isMixed = lane.boundary !== null || !continuesRun(next);
+    if (isMixed && (lane.isBroken || lane.sent < lane.running)) return false;
+    if (!this.#host.follow(next.call, last.call, isMixed ? lane.firstId : undefined)) return false;
     lane.waiting!.shift();
     // A request that cannot be encoded has failed already.
     if (next.state === "waiting") begin(next);
@@ -223,11 +293,29 @@ export class KeyTurns<Call> {
 /** Whether the first waiting turn of a key may be sent on any stream. */
 function mayBegin<Call>({ lane, kind }: Turn<Call>): boolean {
   if (lane.refused !== null) return false;
-  return lane.running === 0 || (kind === "read" && lane.last!.kind === "read");
+  if (lane.running === 0) return true;
+  return kind === "read" && lane.last!.kind === "read" && lane.boundary === null;
+}
+
+function continuesRun<Call>({ lane, kind }: Turn<Call>): boolean {
+  return lane.running > 0 && kind !== "alone" && kind === lane.last!.kind;
 }
 
 function begin<Call>(turn: Turn<Call>): void {
+  const { lane } = turn;
+  if (lane.running === 0) {
+    lane.boundary = lane.stream = null;
+    lane.isBroken = false;
+  } else if (!continuesRun(turn)) lane.boundary = lane.last;
+  turn.run = continuesRun(turn) ? lane.last!.run : turn.number;
   turn.state = "running";
-  turn.lane.running++;
-  turn.lane.last = turn;
+  lane.running++;
+  lane.last = turn;
+}
+
+function stop<Call>(turn: Turn<Call>, state: "waiting" | "over"): void {
+  if (turn.state === "running") turn.lane.running--;
+  if (turn.isSent) turn.lane.sent--;
+  turn.isSent = false;
+  turn.state = state;
 }

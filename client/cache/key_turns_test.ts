@@ -2,7 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { KeyTurns, type Turn, type TurnKind } from "./key_turns.ts";
+import { ClearBypass } from "./clear_bypass.ts";
+import { type Barrier, KeyTurns, type Turn, type TurnKind } from "./key_turns.ts";
 
 interface Call {
   readonly number: number;
@@ -10,77 +11,125 @@ interface Call {
   readonly kind: TurnKind | "clear";
   turn?: Turn<Call>;
   stream?: Call[] | undefined;
-  end?: () => void;
+  id?: number;
+  follows?: number | undefined;
+  barrier?: Barrier<Call>;
+  bypass?: ClearBypass<Call>;
+  lists?: { first?: string[]; keep?: string[] };
+  /** The keys that a clear has yet to reach. */
+  left?: string[];
+  hasFailed?: boolean;
   isOver?: boolean;
   /** For a read, the number of the write that it saw. */
   saw?: number | undefined;
 }
 
+const KEYS = ["a", "ab", "ac", "b"];
 const calls = fc.record({
-  key: fc.constantFrom("a", "ab", "b"),
+  key: fc.constantFrom("a", ...KEYS),
   kind: fc.constantFrom<Call["kind"]>("read", "read", "put", "put", "put", "alone", "clear"),
 });
 
-Deno.test("reads see the latest earlier write, with any delays and refusals", () => {
-  const choices = fc.infiniteStream(fc.nat());
-  fc.assert(
-    fc.property(fc.array(calls, { maxLength: 40, size: "max" }), choices, (made, choices) => {
-      const pick = (count: number) => choices.next().value % count;
-      const values = new Map<string, number>();
-      /** Each stream is served in order, and independently of the others. */
-      const streams: Call[][] = [];
-      const backingOff: Call[] = [];
-      const send = (call: Call, stream: Call[]) => (call.stream = stream).push(call);
-      const settle = (call: Call) => {
-        call.isOver = true;
-        if (call.end) call.end();
-        else turns.leave(call.turn!, true);
-      };
-      const start = (call: Call) => {
-        send(call, streams[streams.push([]) - 1]!);
-        if (call.turn) turns.advance(call.turn);
-      };
-      const follow = (call: Call, { stream }: Call) =>
-        stream !== undefined && pick(4) > 0 && send(call, stream) > 0;
-      const turns: KeyTurns<Call> = new KeyTurns({ start, follow, supersede: settle });
-      const serve = (call: Call) => {
-        call.stream = undefined;
-        if (call.kind === "put" && pick(4) === 0) return void backingOff.push(call);
-        if (call.kind === "read") call.saw = values.get(call.key);
-        else apply(values, call);
-        settle(call);
-      };
-      const all: Call[] = made.map((call, number) => ({ ...call, number }));
-      const unmade = [...all];
-      const make = (call: Call) => {
-        if (call.kind === "clear") {
-          call.end = turns.barrier({ prefix: call.key }, () => start(call));
-          return;
+/** How a broker treats a request that follows a failed one. `late` learns of failures too late. */
+type Rule = "none" | "refuses" | "late";
+
+/** Runs the calls with random delays and refusals, and returns the values that remain. */
+function simulate(all: Call[], rule: Rule, pick: (count: number) => number) {
+  const values = new Map<string, number>();
+  /** Each stream is served in order, and independently of the others. */
+  const streams: Call[][] = [];
+  const failedIds = new Map<Call[], number>();
+  const backingOff: Call[] = [];
+  let ids = 0;
+  const send = (call: Call, stream: Call[], follows?: number) => {
+    stream.push(Object.assign(call, { stream, follows, id: ids++ }));
+    if (call.turn) turns.sent(call.turn, stream, call.id!);
+  };
+  const settle = (call: Call) => {
+    call.isOver = true;
+    if (call.barrier) turns.lift(call.barrier);
+    else turns.leave(call.turn!, !call.hasFailed);
+  };
+  const start = (call: Call) => send(call, streams[streams.push([]) - 1]!);
+  const turns: KeyTurns<Call> = new KeyTurns<Call>({
+    start,
+    follow(call, { stream }, follows) {
+      if (!stream || pick(8) === 0 || (rule === "none" && follows !== undefined)) return false;
+      send(call, stream, follows);
+      return true;
+    },
+    supersede: settle,
+    giveUp: (call) => settle(Object.assign(call, { hasFailed: true })),
+  });
+  /** Each slice of a clear covers one key. */
+  const slice = (call: Call) => {
+    const { first = [], keep = [] } = call.lists ?? {};
+    call.left ??= KEYS.filter((key) => key.startsWith(call.key));
+    call.bypass ??= new ClearBypass(turns, call.barrier!, 1);
+    for (const key of [call.left.shift()!, ...first]) if (!keep.includes(key)) values.delete(key);
+    call.bypass.cleared(0, call.left.length === 0, first);
+    if (call.left.length === 0) return settle(call);
+    if (rule !== "none") call.lists = call.bypass.nextSlice(0);
+    start(call);
+  };
+  const serve = (stream: Call[]) => {
+    const call = stream.shift()!;
+    call.stream = undefined;
+    if (call.kind === "clear") return slice(call);
+    const isOutOfTurn = (call.follows ?? Infinity) <= (failedIds.get(stream) ?? -1);
+    if ((isOutOfTurn && rule === "refuses") || pick(4) === 0) {
+      failedIds.set(stream, call.id!);
+      turns.failed(call.turn!, false);
+      backingOff.push(call);
+      return;
+    }
+    if (call.kind === "read") call.saw = values.get(call.key);
+    else apply(values, call);
+    settle(call);
+  };
+  const make = (call: Call) => {
+    if (call.kind === "clear") {
+      call.barrier = turns.barrier({ prefix: call.key }, () => start(call));
+      return;
+    }
+    call.turn = turns.enter(call.key, call.kind, call);
+    if (call.turn.state === "running") start(call);
+    else turns.advance(call.turn);
+  };
+  const unmade = [...all];
+  for (let steps = 0; all.some(({ isOver }) => !isOver); steps++) {
+    const actions = [
+      ...streams.filter(({ length }) => length > 0).map((each) => () => serve(each)),
+      ...backingOff.map((_, at) => () => turns.retry(backingOff.splice(at, 1)[0]!.turn!)),
+      ...unmade.slice(0, 3).map(() => () => make(unmade.shift()!)),
+    ];
+    assert(actions.length > 0, "a call waits for ever");
+    assert(steps < 20_000, "the calls make no progress");
+    actions[pick(actions.length)]!();
+  }
+  assertEquals(turns.size, 0);
+  return values;
+}
+
+for (const rule of ["none", "refuses", "late"] as const) {
+  Deno.test(`reads see the latest earlier write, with any delays and refusals (${rule})`, () => {
+    const choices = fc.infiniteStream(fc.noBias(fc.nat()));
+    fc.assert(
+      fc.property(fc.array(calls, { maxLength: 40, size: "max" }), choices, (made, choices) => {
+        const all: Call[] = made.map((call, number) => ({ ...call, number }));
+        const values = simulate(all, rule, (count) => choices.next().value % count);
+        const expected = new Map<string, number>();
+        for (const call of all) {
+          if (call.hasFailed) assertEquals(rule, "late");
+          else if (call.kind === "read") assertEquals(call.saw, expected.get(call.key));
+          else apply(expected, call);
         }
-        call.turn = turns.enter(call.key, call.kind, call);
-        if (call.turn.state === "running") start(call);
-        else turns.advance(call.turn);
-      };
-      for (let steps = 0; all.some(({ isOver }) => !isOver); steps++) {
-        const actions = [
-          ...streams.filter(({ length }) => length > 0).map((each) => () => serve(each.shift()!)),
-          ...backingOff.map((_, at) => () => turns.retry(backingOff.splice(at, 1)[0]!.turn!)),
-          ...unmade.slice(0, 3).map(() => () => make(unmade.shift()!)),
-        ];
-        assert(actions.length > 0, "a call waits for ever");
-        assert(steps < 5000, "the calls make no progress");
-        actions[pick(actions.length)]!();
-      }
-      const expected = new Map<string, number>();
-      for (const call of all) {
-        if (call.kind === "read") assertEquals(call.saw, expected.get(call.key));
-        else apply(expected, call);
-      }
-      assertEquals([values, turns.size], [expected, 0]);
-    }),
-    { numRuns: 2000 },
-  );
-});
+        assertEquals(values, expected);
+      }),
+      { numRuns: 2000 },
+    );
+  });
+}
 
 function apply(values: Map<string, number>, { kind, key, number }: Call): void {
   if (kind !== "clear") return void values.set(key, number);
@@ -89,16 +138,40 @@ function apply(values: Map<string, number>, { kind, key, number }: Call): void {
 
 Deno.test("a call or a barrier that ends while it waits holds up no later one", () => {
   const started: string[] = [];
-  const host = { start: (name: string) => started.push(name), follow: () => false, supersede() {} };
+  const host = {
+    start: (name: string) => started.push(name),
+    follow: () => false,
+    supersede() {},
+    giveUp() {},
+  };
   const turns = new KeyTurns<string>(host);
   const first = turns.enter("a", "put", "first");
   const cancelled = turns.enter("a", "alone", "cancelled");
-  const endBarrier = turns.barrier({ prefix: "" }, () => started.push("barrier"));
+  const barrier = turns.barrier({ prefix: "" }, () => started.push("barrier"));
   turns.enter("a", "read", "last");
   turns.enter("b", "read", "other");
   turns.leave(cancelled, false);
-  endBarrier();
+  turns.lift(barrier);
   assertEquals(started, ["other"]);
   turns.leave(first, true);
   assertEquals(started, ["other", "last"]);
+});
+
+Deno.test("a lost read is not repeated if a later write may have been applied", () => {
+  const events: string[] = [];
+  const turns = new KeyTurns<string>({
+    start: (name) => events.push(`start ${name}`),
+    giveUp(name) {
+      events.push(`fail ${name}`);
+      turns.leave(read, false);
+    },
+    follow: () => true,
+    supersede() {},
+  });
+  const read = turns.enter("a", "read", "read");
+  const put = turns.enter("a", "put", "put");
+  turns.sent(read, {}, 1);
+  for (const turn of [read, put]) turns.failed(turn, true);
+  for (const turn of [read, put]) turns.retry(turn);
+  assertEquals(events, ["fail read", "start put"]);
 });

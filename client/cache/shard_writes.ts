@@ -3,13 +3,17 @@
 
 import { afterWrite, allWrites } from "../call/call.ts";
 import { type CallGuard, guarded, guardedRequest } from "../call/call_guard.ts";
+import { keepsKeyOrder } from "../config/features.ts";
 import { withRetries } from "../connection/retrier.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { CallOptions } from "../types.ts";
-import type { CacheScope } from "./cache_call.ts";
+import type { CacheCall, CacheScope } from "./cache_call.ts";
+import { ClearBypass } from "./clear_bypass.ts";
+import type { Barrier } from "./key_turns.ts";
 
 type Context = LeaderContext & { readonly queries: Queries };
 
@@ -63,16 +67,17 @@ export function clearKeys(
     options,
     Infinity,
     (guard) =>
-      inTurn(context, scope, { prefix }, guard, CLEAR, async () => {
+      inTurn(context, scope, { prefix }, guard, CLEAR, async (barrier) => {
         const limit = limitOf(options, guard);
         const { namespace, cache, resource } = scope;
         const call = { operation: CLEAR, resource, options: limit };
         const ask = () => context.queries.cacheShards(namespace, cache);
         // For a missing cache, the request to shard 0 gets the broker's refusal.
         const length = Math.max(1, await withRetries(context.core, call, ask));
+        const bypass = new ClearBypass(scope.turns, barrier, length);
         const shards = Array.from(
           { length },
-          (_, shard) => clearShard(context, scope, shard, prefix, limit),
+          (_, shard) => clearShard(context, scope, bypass, shard, prefix, limit),
         );
         const counts = await allWrites(CLEAR, shards);
         return counts.reduce((sum, count) => sum + count, 0);
@@ -83,29 +88,40 @@ export function clearKeys(
 async function clearShard(
   context: Context,
   { route }: CacheScope,
+  bypass: ClearBypass<CacheCall>,
   shard: number,
   prefix: string,
   options: CallOptions,
 ): Promise<number> {
   let count = 0;
   let after: string | undefined;
+  let isSupported = false;
   do {
+    const keys = isSupported ? bypass.nextSlice(shard) : undefined;
     const slice = askShard(context, route, shard, {
       operation: CLEAR,
       feature: "unsupported",
       answers: ["deno.cache_cleared"],
       effect: "repeatable",
+      check(negotiated) {
+        isSupported = keepsKeyOrder(negotiated);
+        if (isSupported || !keys?.keep.length) return;
+        const message = "the shard has moved to a broker of an earlier release: clear it again";
+        throw new UnsupportedError({ message, operation: CLEAR, feature: "keep" });
+      },
       message: ({ stream: cache, ...fields }) => ({
         type: "deno.cache_clear",
         cache,
         ...fields,
         prefix,
         ...after !== undefined && { after },
+        ...keys,
       }),
     }, options);
     const { answer } = await (count === 0 ? slice : afterWrite(CLEAR, slice));
     count += answer.count;
     after = answer.next;
+    bypass.cleared(shard, after === undefined, isSupported ? keys?.first : undefined);
   } while (after !== undefined);
   return count;
 }
@@ -122,17 +138,17 @@ async function inTurn<Result>(
   target: { readonly key: string } | { readonly prefix: string },
   guard: CallGuard,
   operation: string,
-  run: () => Promise<Result>,
+  run: (barrier: Barrier<CacheCall>) => Promise<Result>,
 ): Promise<Result> {
   if (core.closed) throw clientClosed(operation);
   guard.client = core.hooks;
   let begin!: () => void;
   const begun = new Promise<void>((resolve) => begin = resolve);
-  const end = turns.barrier(target, begin);
+  const barrier = turns.barrier(target, begin);
   try {
     await guard.wait(begun);
-    return await run();
+    return await run(barrier);
   } finally {
-    end();
+    turns.lift(barrier);
   }
 }

@@ -4,6 +4,7 @@
 import * as wire from "@felix/wire";
 import {
   DENO_FEATURE_BINARY_ADDS,
+  DENO_FEATURE_KEY_ORDER,
   DENO_FEATURE_NEWEST,
   DENO_FEATURE_PIPELINED_ADDS,
   DENO_FEATURE_RAW_PUTS,
@@ -193,6 +194,11 @@ export function offerOf(
     client_flags_ext: wire.EXTENSION_RECORD_HEADERS,
     deno_features: wire.DENO_FEATURE_JSON_BLOCKS | DENO_FEATURE_SUBJECTS | DENO_FEATURE_NEWEST |
       DENO_FEATURE_BINARY_ADDS | DENO_FEATURE_PIPELINED_ADDS | DENO_FEATURE_UPLOAD_PROGRESS |
-      DENO_FEATURE_RAW_PUTS,
+      DENO_FEATURE_RAW_PUTS | DENO_FEATURE_KEY_ORDER,
   };
+}
+
+/** Whether the broker keeps the order of a key's requests through refusals and clears. */
+export function keepsKeyOrder({ privateFeatures = 0 }: Negotiated): boolean {
+  return (privateFeatures & DENO_FEATURE_KEY_ORDER) !== 0;
 }

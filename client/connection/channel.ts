@@ -73,7 +73,7 @@ export class Channel {
   #writing: ByteWriter | null = null;
   #spare: ByteWriter | null = null;
   /** On the monotonic clock: the stream's start, its last read and its last unreported upload. */
-  readonly #openedMs = monotonicMs();
+  readonly openedMs: number = monotonicMs();
   #readMs = -Infinity;
   #uploadMs = -Infinity;
   #scheduled = false;
@@ -284,7 +284,7 @@ export class Channel {
         if (view === null) return this.#end(null);
         reader.filled(view);
         const nowMs = monotonicMs();
-        progress.answeredIn(nowMs - this.#openedMs);
+        progress.answeredIn(nowMs - this.openedMs);
         this.#readMs = nowMs;
         let frame = reader.next();
         if (frame === null) {

@@ -180,7 +180,10 @@ export class Link {
   /** Enforces timeouts and renews expired tokens. */
   sweep(nowMs: number): void {
     this.router.sweep(nowMs);
-    for (const channel of this.#channels) renewIfExpired(this.#core, channel, nowMs);
+    for (const channel of this.#channels) {
+      if (channel.negotiated === null) this.router.progress.awaits(channel.openedMs, nowMs);
+      renewIfExpired(this.#core, channel, nowMs);
+    }
   }
 
   /** Retires the connection if the broker may have dropped it while the event loop was blocked. */

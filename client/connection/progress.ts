@@ -5,12 +5,18 @@
 const DISTANT_MS = 10;
 /** A transfer is slow if it takes this much longer than a round trip. */
 export const SLOW_MS = 250;
+/** Small events can fill a link too, but they also arrive while a broker is only slow to answer. */
+const BEHIND_EVENTS_MS = 1000;
 
 export class ConnectionProgress {
   /** When a part of a frame last arrived, at either end, on the monotonic clock. */
   partMs = -Infinity;
   /** When the latest incoming frame that is still incomplete began to arrive; else `Infinity`. */
   downloadSinceMs = Infinity;
+  /** When bytes of a subscription or watch last arrived. */
+  eventMs = -Infinity;
+  /** When a request was last found waiting for a slow transfer. */
+  #delayedMs = -Infinity;
   /** The shortest time in which a request got a response, and at most a second. */
   roundTripMs = 1000;
 
@@ -19,9 +25,21 @@ export class ConnectionProgress {
   }
 
   /** Whether a frame has been arriving slowly, and still is. */
-  isDownloading(nowMs: number): boolean {
+  #isDownloading(nowMs: number): boolean {
     return this.partMs - this.downloadSinceMs > this.roundTripMs + SLOW_MS &&
       nowMs - this.partMs < 4 * SLOW_MS;
+  }
+
+  /** Whether a slow transfer is using the connection. */
+  isCongested(nowMs: number): boolean {
+    return this.#isDownloading(nowMs) || nowMs - this.#delayedMs < 4 * SLOW_MS;
+  }
+
+  /** Records that a response has been awaited since `sinceMs`. */
+  awaits(sinceMs: number, nowMs: number): void {
+    const dueMs = sinceMs + this.roundTripMs;
+    const isDelayed = this.partMs > dueMs + SLOW_MS || this.eventMs > dueMs + BEHIND_EVENTS_MS;
+    if (isDelayed) this.#delayedMs = nowMs;
   }
 
   /** Records that a response took `elapsedMs`. */

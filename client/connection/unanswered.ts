@@ -114,6 +114,7 @@ export class Unanswered<C extends PipelinedCall> {
     if (oldest && nowMs >= this.#channel.stallsAtMs(oldest.sentMs, stallMs, oldest.deadlineMs)) {
       return this.#channel.stalled(oldest.operation, stallMs);
     }
+    if (oldest) this.#channel.carrier.router.progress.awaits(oldest.sentMs, nowMs);
     for (const call of this.#calls) visit(call);
   }
 

@@ -76,7 +76,6 @@ class GroupCall implements PipelinedCall {
   readonly answer: Promise<GroupAnswer | Redirect>;
   resolve!: (answer: GroupAnswer | Redirect) => void;
   reject!: (error: unknown) => void;
-  isRepeated = false;
   /** How many bytes the stream's earlier requests have. */
   position = 0;
 
@@ -211,20 +210,9 @@ export class GroupStream implements ChannelUser {
     return call.answer;
   }
 
-  /**
-   * Ends the stream if it is stalled or has been idle for `IDLE_MS`. An extension whose response is
-   * behind a download goes to `repeat` once, and the first success counts.
-   */
-  sweep(nowMs: number, stallMs: number, repeat: GroupStream["ask"]): void {
-    const isDelayed = this.progress.isDownloading(nowMs) && this.isBackedUp;
-    this.#pending.sweep(nowMs, stallMs, (call) => {
-      call.write?.expire(nowMs);
-      if (!isDelayed || call.request.answer !== "group_extended") return;
-      if (call.isRepeated || call.write?.isDone) return;
-      call.isRepeated = true;
-      repeat(call.request).then((answer) => answer instanceof Redirect || call.resolve(answer))
-        .catch(() => undefined);
-    });
+  /** Ends the stream if it is stalled or has been idle for `IDLE_MS`. */
+  sweep(nowMs: number, stallMs: number): void {
+    this.#pending.sweep(nowMs, stallMs, (call) => call.write?.expire(nowMs));
     if (nowMs - this.#usedMs > IDLE_MS && this.#pending.size === 0) void this.#channel.finish();
   }
 

@@ -53,6 +53,7 @@ export class Groups {
 
   /** Ends stalled and idle streams, and detects overdue polls. */
   sweep(nowMs: number): void {
+    this.settles.sweep();
     this.#streams.sweep(nowMs);
     this.polls.sweep(nowMs);
   }

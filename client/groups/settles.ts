@@ -45,6 +45,8 @@ export type SettleCall = Call<SettleWork, GroupAnswer>;
 export class Settles {
   readonly #context: LeaderContext;
   readonly #streams: GroupStreams;
+  /** The unanswered extensions, each with the highest lane that it has taken. */
+  readonly #extensions = new Map<SettleCall, number>();
   #closed = false;
   #unanswered = 0;
   #idle: (() => void)[] = [];
@@ -86,6 +88,9 @@ export class Settles {
     const { request } = call.work;
     const broker = this.#streams.brokerOf(request.scope, request.shard);
     const stream = broker && this.#streams.ready(broker, request);
+    if (request.answer === "group_extended" && broker !== null && !call.isDone) {
+      this.#extensions.set(call, this.#streams.laneOf(broker, request));
+    }
     if (broker === null || stream === null) {
       return turn ? void turn.then(() => this.#toLeader(call)) : this.#toLeader(call);
     }
@@ -105,6 +110,19 @@ export class Settles {
     }
   }
 
+  /** Repeats the extensions for which a better stream has come up. The first success counts. */
+  sweep(): void {
+    for (const [call, taken] of this.#extensions) {
+      const { request } = call.work;
+      const broker = this.#streams.brokerOf(request.scope, request.shard);
+      if (broker === null) continue;
+      const lane = this.#streams.laneOf(broker, request);
+      if (lane <= taken) continue;
+      this.#extensions.set(call, lane);
+      this.#repeat(broker, call).catch(() => undefined);
+    }
+  }
+
   /** Resolves once no request is pending. */
   drained(): Promise<void> {
     if (this.#unanswered === 0) return Promise.resolve();
@@ -117,6 +135,14 @@ export class Settles {
    */
   close(): void {
     this.#closed = true;
+  }
+
+  async #repeat(broker: Broker, call: SettleCall): Promise<void> {
+    const { request } = call.work;
+    const stream = await this.#streams.take(broker, request);
+    if (call.isDone) return;
+    const answer = await stream.ask(request);
+    if (!(answer instanceof Redirect)) call.succeed(answer);
   }
 
   #toLeader(call: SettleCall, first?: { broker: Broker; result: unknown }): void {
@@ -132,6 +158,7 @@ export class Settles {
 
   readonly #settled = (call: SettleCall): void => {
     this.#context.core.calls.delete(call);
+    if (this.#extensions.size > 0) this.#extensions.delete(call);
     if (--this.#unanswered > 0 || this.#idle.length === 0) return;
     for (const resolve of this.#idle.splice(0)) resolve();
   };

@@ -8,7 +8,7 @@ import type { Effect } from "../call/retry_policy.ts";
 import { ClosedError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
 import { cursorError } from "../errors/cursor_error.ts";
 import { serves } from "../config/features.ts";
-import type { FeatureName } from "../config/features.ts";
+import type { FeatureName, Negotiated } from "../config/features.ts";
 import type { Broker } from "../connection/broker.ts";
 import { exchange } from "../connection/one_shot.ts";
 import { checkFiltersServed } from "../subscribe/subjects.ts";
@@ -36,6 +36,8 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly feature: FeatureName;
   /** Further required features; a broker without them would silently ignore some fields. */
   readonly alsoNeeds?: readonly FeatureName[];
+  /** Is told what each broker supports before it is asked, and may throw to fail the call. */
+  check?(negotiated: Negotiated): void;
   /** The accepted response types. */
   readonly answers: readonly T[];
   readonly effect: Effect;
@@ -111,6 +113,7 @@ async function askBroker<T extends Message["type"]>(
       feature,
     });
   }
+  request.check?.(link.negotiated!);
   checkFiltersServed(link, message, about);
   const channel = await link.openChannel();
   if (call.isDone) {

@@ -331,6 +331,42 @@ test("a lock leaves a connection that a download has clogged", async ({ broker, 
   });
 });
 
+for (const bytes of [100, 500_000]) {
+  test(`a claim leaves a connection clogged by events of ${bytes} B`, async (scene) => {
+    const { broker, near, far } = scene;
+    const path = new Path(40, MEGABIT);
+    const inner = broker.transportOver(path);
+    let flood: Promise<unknown> | undefined;
+    // As in TCP's one queue, the responses on a connection arrive only after its events.
+    const connect: Transport["connect"] = async (to) => {
+      const connection = await inner.connect(to);
+      if (flood !== undefined) return connection;
+      const open = connection.openBidirectional.bind(connection);
+      connection.openBidirectional = async () => {
+        const stream = await open();
+        const read = stream.read.bind(stream);
+        stream.read = (into) => read(into).finally(() => flood);
+        return stream;
+      };
+      return connection;
+    };
+    const client = await far(path, { transport: { ...inner, connect } });
+    await using _events = await client.stream("wide").subscribe({ shard: 0 });
+    const publish = async () => {
+      for (let n = 0; n < 30; n++) {
+        await near.stream("wide").publish(new Uint8Array(n < 4 ? bytes : 100), { shard: 0 });
+        await sleep(500);
+      }
+    };
+    client.queue("events").work(async ({ attempts, signal }) => {
+      await (flood ??= publish());
+      return [attempts, signal.aborted];
+    }, { visibilityMs: 6000, concurrency: 1, prefetch: 0 });
+    assertEquals(await (await near.queue("events").add(1)).result(), [1, false]);
+    await poll(() => Number(client.metrics().connections.open) === 2, { what: "two connections" });
+  });
+}
+
 test("a load keeps its lock during large reads", async ({ near, far }) => {
   await near.cache("wide").put("large", new Uint8Array(2_000_000));
   const cache = (await far(new Path(200, 2 * MEGABIT))).cache("wide");

@@ -4,6 +4,7 @@
 import "./adapters_test.ts";
 import "./answer_order_test.ts";
 import "./bad_input_test.ts";
+import "./cache_order_test.ts";
 import "./cache_test.ts";
 import "./cache_upkeep_test.ts";
 import "./cipher_suites_test.ts";

@@ -1,10 +1,12 @@
 // Generated bursts of cache calls on Felix and on one Redis connection. Rule: although no call of a
-// burst is awaited before the next, both give the same answers, also after a restart of the broker.
+// burst is awaited before the next, both give the same answers, also after a restart of the broker
+// and through handovers.
 
 import type { FullCacheHandle } from "@felix/client";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { findProgram, startRedis } from "../bench/load/peer_servers.ts";
+import { ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { freePortRange } from "../support/free_ports.ts";
 import { poll, sleep } from "../support/poll.ts";
@@ -92,9 +94,11 @@ const seeds = Array.from(
   (_, at) => first + at,
 );
 
-for (const durable of [true, false]) {
+type Compare = (cache: FullCacheHandle, burst: Call[], label: string) => Promise<void>;
+
+function testWithRedis(name: string, run: (compare: Compare) => Promise<void>): void {
   Deno.test({
-    name: `${durable ? "a durable" : "an in-memory"} cache answers a burst of calls as Redis does`,
+    name,
     // Only CI must have Redis.
     ignore: findProgram("redis-server") === null && Deno.env.get("CI") === undefined,
     async fn() {
@@ -103,33 +107,60 @@ for (const durable of [true, false]) {
       await using resources = new AsyncDisposableStack();
       const connection = { host: "127.0.0.1", port: server.port };
       const redis = resources.adopt(new ioredis.Redis(connection), (redis) => redis.quit());
-      await using broker = await DevBroker.start({
-        durable,
-        catalog,
-        port: await freePortRange(1),
+      await run(async (cache, burst, label) => {
+        const answers = (make: (call: Call, value: string) => Promise<unknown>) =>
+          Promise.all(burst.map(async (call, at) => {
+            const answer = await make(call, `${label}.${at}`.padEnd(call.bytes));
+            return `${at} ${call.kind} ${call.key}: ${JSON.stringify(answer)}`;
+          }));
+        const expected = await answers((call, value) => onRedis(redis, call, value));
+        const actual = await answers((call, value) => onFelix(cache, call, value));
+        assertEquals(actual, expected, label);
+        await sleep(20 * BRIEF_MS);
       });
-      await using client = await connectTo(broker);
-      const cache = client.cache("wide");
-      for (const seed of seeds) {
-        for (let round = 0; round < BURSTS; round++) {
-          // An in-memory cache has no versions.
-          const burst = burstOf(seed * BURSTS + round)
-            .filter(({ kind }) => durable || !["entry", "putIfAbsent"].includes(kind));
-          const answers = (make: (call: Call, value: string) => Promise<unknown>) =>
-            Promise.all(burst.map(async (call, at) => {
-              const answer = await make(call, `${seed}.${round}.${at}`.padEnd(call.bytes));
-              return `${at} ${call.kind} ${call.key}: ${JSON.stringify(answer)}`;
-            }));
-          const expected = await answers((call, value) => onRedis(redis, call, value));
-          const actual = await answers((call, value) => onFelix(cache, call, value));
-          assertEquals(actual, expected, `CACHE_SEED=${seed}, burst ${round}`);
-          await sleep(20 * BRIEF_MS);
-          if (!durable || round % 4 !== 1) continue;
-          await (round === 1 ? broker.kill() : broker.stop());
-          await poll(() => client.status.state === "disconnected", { what: "the outage" });
-          await broker.restart();
-        }
-      }
     },
   });
 }
+
+for (const durable of [true, false]) {
+  const kind = durable ? "a durable" : "an in-memory";
+  testWithRedis(`${kind} cache answers a burst of calls as Redis does`, async (compare) => {
+    await using broker = await DevBroker.start({ durable, catalog, port: await freePortRange(1) });
+    await using client = await connectTo(broker);
+    for (const seed of seeds) {
+      for (let round = 0; round < BURSTS; round++) {
+        // An in-memory cache has no versions.
+        const burst = burstOf(seed * BURSTS + round)
+          .filter(({ kind }) => durable || !["entry", "putIfAbsent"].includes(kind));
+        await compare(client.cache("wide"), burst, `CACHE_SEED=${seed}, burst ${round}`);
+        if (!durable || round % 4 !== 1) continue;
+        await (round === 1 ? broker.kill() : broker.stop());
+        await poll(() => client.status.state === "disconnected", { what: "the outage" });
+        await broker.restart();
+      }
+    }
+  });
+}
+
+testWithRedis("a replicated cache answers as Redis does through handovers", async (compare) => {
+  await using cluster = await ReplicatedCluster.start();
+  await cluster.createCache("moving");
+  await using client = await cluster.connect();
+  let isOver = false;
+  const handOver = async () => {
+    for (let moves = 0; moves < 4; moves++) {
+      await cluster.settled();
+      const [next] = await cluster.followersOf("moving");
+      await cluster.move("moving", next!.id);
+      await poll(async () => await cluster.leaderOf("moving") === next, { what: "a handover" });
+    }
+  };
+  const call = async () => {
+    for (let round = 0; !isOver; round++) {
+      // A clear that is repeated at the next leader may count too few entries.
+      const burst = burstOf(first * BURSTS + round).filter(({ kind }) => kind !== "clear");
+      await compare(client.cache("moving"), burst, `CACHE_SEED=${first}, burst ${round}`);
+    }
+  };
+  await Promise.all([handOver().finally(() => isOver = true), call()]);
+});

@@ -4,8 +4,17 @@
 import type { AboutCache, AboutKey, WithRequestId } from "./message_fields.ts";
 import type { CacheCondition } from "./message_values.ts";
 
+/** A request that may be sent before the earlier ones on its key are answered. */
+export interface InKeyOrder extends AboutKey {
+  /**
+   * This implementation only: the request is refused if one on its key and stream has failed whose
+   * id is at least this.
+   */
+  readonly follows?: bigint;
+}
+
 /** Stores a value. */
-export interface CachePutMessage extends AboutKey {
+export interface CachePutMessage extends InKeyOrder {
   /** Message type. */
   readonly type: "cache_put";
   /** The value. */
@@ -17,7 +26,7 @@ export interface CachePutMessage extends AboutKey {
 }
 
 /** Reads a value. */
-export interface CacheGetMessage extends AboutKey {
+export interface CacheGetMessage extends InKeyOrder {
   /** Message type. */
   readonly type: "cache_get";
   /** Request id, chosen by the client and echoed. */
@@ -31,7 +40,7 @@ export interface CacheGetMessage extends AboutKey {
 }
 
 /** Removes a value and returns it. */
-export interface CacheDeleteMessage extends AboutKey {
+export interface CacheDeleteMessage extends InKeyOrder {
   /** Message type. */
   readonly type: "cache_delete";
   /** Request id, chosen by the client and echoed. */
@@ -61,7 +70,7 @@ export interface CacheValueMessage extends AboutKey {
 }
 
 /** Stores a value if a condition holds. */
-export interface CachePutIfMessage extends AboutKey, WithRequestId {
+export interface CachePutIfMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "cache_put_if";
   /** The value. */
@@ -75,7 +84,7 @@ export interface CachePutIfMessage extends AboutKey, WithRequestId {
 }
 
 /** Removes a value if it has the given version. */
-export interface CacheDeleteIfMessage extends AboutKey, WithRequestId {
+export interface CacheDeleteIfMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "cache_delete_if";
   /** The version that the value must have. */
@@ -162,7 +171,7 @@ export interface CacheWatchLaggedMessage {
 }
 
 /** Adds to a counter. */
-export interface CounterAddMessage extends AboutKey, WithRequestId {
+export interface CounterAddMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "counter_add";
   /** The amount to add. */
@@ -170,13 +179,13 @@ export interface CounterAddMessage extends AboutKey, WithRequestId {
 }
 
 /** Reads a counter. */
-export interface CounterGetMessage extends AboutKey, WithRequestId {
+export interface CounterGetMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "counter_get";
 }
 
 /** Adds to a counter, sets its expiry if it has none, and asks for its remaining time. */
-export interface CounterAddExpiringMessage extends AboutKey, WithRequestId {
+export interface CounterAddExpiringMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "deno.counter_add_expiring";
   /** The amount to add. */
@@ -186,7 +195,7 @@ export interface CounterAddExpiringMessage extends AboutKey, WithRequestId {
 }
 
 /** Deletes a counter; answered by `counter_value` with its last sum. */
-export interface CounterDeleteMessage extends AboutKey, WithRequestId {
+export interface CounterDeleteMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "deno.counter_delete";
 }
@@ -243,6 +252,10 @@ export interface CacheClearMessage extends AboutCache, WithRequestId {
   readonly prefix: string;
   /** Only keys after this one. */
   readonly after?: string;
+  /** Keys with the prefix that this slice deletes too, wherever they are in the order. */
+  readonly first?: readonly string[];
+  /** Keys that are not deleted. */
+  readonly keep?: readonly string[];
 }
 
 /** The response to `deno.cache_clear`. */

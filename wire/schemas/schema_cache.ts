@@ -29,6 +29,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("value", BYTES),
     optional("request_id", U64),
     nullable("ttl_ms", U64),
+    optional("follows", U64),
   ),
   message(
     "cache_get",
@@ -40,6 +41,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     optional("log_id", TEXT),
     optional("version_miss", BOOL),
     optional("tell_expiry", BOOL),
+    optional("follows", U64),
   ),
   message(
     "cache_delete",
@@ -48,6 +50,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("cache", TEXT),
     required("key", TEXT),
     optional("request_id", U64),
+    optional("follows", U64),
   ),
   message("cache_ok", required("request_id", U64)),
   message(
@@ -73,6 +76,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("condition", CONDITION),
     required("request_id", U64),
     optional("log_id", TEXT),
+    optional("follows", U64),
   ),
   message(
     "cache_delete_if",
@@ -83,6 +87,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("version", U64),
     required("request_id", U64),
     optional("log_id", TEXT),
+    optional("follows", U64),
   ),
   message(
     "cache_condition_result",
@@ -130,6 +135,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("key", TEXT),
     required("delta", I64),
     required("request_id", U64),
+    optional("follows", U64),
   ),
   message(
     "counter_get",
@@ -138,6 +144,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("cache", TEXT),
     required("key", TEXT),
     required("request_id", U64),
+    optional("follows", U64),
   ),
   message(
     "counter_value",
@@ -154,6 +161,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("delta", I64),
     optional("ttl_ms", U64),
     required("request_id", U64),
+    optional("follows", U64),
   ),
   message(
     "deno.counter_delete",
@@ -162,6 +170,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("cache", TEXT),
     required("key", TEXT),
     required("request_id", U64),
+    optional("follows", U64),
   ),
   message(
     "deno.cache_keys",
@@ -192,6 +201,8 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("prefix", TEXT),
     optional("after", TEXT),
+    optional("first", list(TEXT)),
+    optional("keep", list(TEXT)),
   ),
   message(
     "deno.cache_cleared",

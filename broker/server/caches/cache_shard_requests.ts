@@ -82,9 +82,14 @@ export async function listKeys(request: CacheKeysMessage, call: Call): Reply {
 export async function clearKeys(request: CacheClearMessage, call: Call): Reply {
   const shard = shardOf(request, "cache.write", call);
   if ("code" in shard) return shard;
+  if ((request.first?.length ?? 0) > CLEAR_KEYS) {
+    return { code: "invalid_request", message: `first may have at most ${CLEAR_KEYS} keys` };
+  }
   const wallMs = call.context.wallMs();
   const page = pageOf(shard, request, CLEAR_KEYS, wallMs);
-  const keys = page.keys.filter((key) => !isLeaseKey(key));
+  const kept = new Set(request.keep);
+  const first = request.first?.filter((key) => key.startsWith(request.prefix)) ?? [];
+  const keys = [...first, ...page.keys].filter((key) => !isLeaseKey(key) && !kept.has(key));
   const count = shard instanceof CacheStore
     ? keys.filter((key) => shard.delete(key, wallMs) !== null).length
     : await shard.clear(keys, request.prefix);

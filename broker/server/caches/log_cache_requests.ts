@@ -26,8 +26,9 @@ import {
   remainingMsOf,
   valueRemainingMs,
 } from "./cache_answers.ts";
+import type { KeyOrder, KeyRequest } from "./key_order.ts";
 import type { BrokerContext } from "../context.ts";
-import { offers } from "../negotiation.ts";
+import { offers, readsVersion } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
@@ -63,6 +64,7 @@ export class LogCacheRequests {
   readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
+  readonly #order: KeyOrder;
   /** Whether responses include the version of the key's value. */
   readonly #versions: boolean;
   /** The largest value that a pending put of this stream may have. The index lacks it. */
@@ -73,7 +75,9 @@ export class LogCacheRequests {
     client: ClientInfo,
     outbox: Outbox,
     answers: OrderedAnswers,
+    order: KeyOrder,
   ) {
+    this.#order = order;
     this.#context = context;
     this.#client = client;
     this.#outbox = outbox;
@@ -101,6 +105,18 @@ export class LogCacheRequests {
     return { value, version: this.#versions ? entry?.version ?? null : null };
   }
 
+  /** Whether the shard may have refused a pending write, whose promise does not show that yet. */
+  mayHaveRefused(served: ServedCache): boolean {
+    if (this.#answers.owed === 0) return false;
+    const isReplicated = served instanceof ReplicatedCache;
+    try {
+      (isReplicated ? served.log : served).checkSpace(this.#pendingPutBytes);
+    } catch {
+      return true;
+    }
+    return isReplicated && served.quorum.isStalled;
+  }
+
   /** Stores a value without a TTL, and responds with `cache_ok`. */
   put(log: ServedCache, key: string, value: Uint8Array, requestId: bigint | undefined): void {
     this.#put(log, key, value, null, requestId);
@@ -124,7 +140,7 @@ export class LogCacheRequests {
       case "cache_delete": {
         this.#context.metrics.cache.deletes++;
         const bytes = this.#answerBytes(log, request.key);
-        return this.#add("cache delete", bytes, log.delete(request.key, now), (value) => {
+        return this.#add(request, "cache delete", bytes, log.delete(request.key, now), (value) => {
           this.#value(request, mayRead ? value : null, null);
         });
       }
@@ -148,14 +164,14 @@ export class LogCacheRequests {
       case "counter_get": {
         this.#context.metrics.cache.counterGets++;
         const read = counters().then((opened) => opened.getInOrder(request.key, now));
-        return this.#add("counter get", ANSWER_BYTES, read, (sum) => {
+        return this.#add(request, "counter get", ANSWER_BYTES, read, (sum) => {
           this.#send(counterValue(request.request_id, sum));
         });
       }
       case "deno.counter_delete": {
         this.#context.metrics.cache.deletes++;
         const write = counters().then((opened) => opened.delete(request.key, now));
-        return this.#add("counter delete", ANSWER_BYTES, write, (sum) => {
+        return this.#add(request, "counter delete", ANSWER_BYTES, write, (sum) => {
           this.#send(counterValue(request.request_id, mayRead ? sum : null));
         });
       }
@@ -171,9 +187,15 @@ export class LogCacheRequests {
   ): void {
     this.#notePut(value);
     const write = log.put(key, value, ttlMs, this.#context.wallMs());
-    this.#add("cache put", ANSWER_BYTES + value.length, write, () => {
-      this.#send(cacheOk(requestId));
-    });
+    this.#add(
+      { key, request_id: requestId },
+      "cache put",
+      ANSWER_BYTES + value.length,
+      write,
+      () => {
+        this.#send(cacheOk(requestId));
+      },
+    );
   }
 
   #conditional(
@@ -182,7 +204,7 @@ export class LogCacheRequests {
     write: Promise<WriteResult>,
     request: CachePutIfMessage | CacheDeleteIfMessage,
   ): void {
-    this.#add(operation, ANSWER_BYTES + bytes, write, ({ applied, version }) => {
+    this.#add(request, operation, ANSWER_BYTES + bytes, write, ({ applied, version }) => {
       this.#send(conditionResult(request, applied, version === null ? null : BigInt(version)));
     });
   }
@@ -194,9 +216,9 @@ export class LogCacheRequests {
     // Read at once if no response is pending; otherwise wait for this client stream's earlier
     // writes.
     const read = this.#answers.owed === 0 ? log.get(key, now) : log.getInOrder(key, now);
-    this.#add("cache get", this.#answerBytes(log, key), read, (found) => {
+    this.#add(request, "cache get", this.#answerBytes(log, key), read, (found) => {
       this.#countGet(found?.value ?? null);
-      const version = this.#versions ? found?.version ?? missVersion : null;
+      const version = readsVersion(this.#client, request) ? found?.version ?? missVersion : null;
       const remainingMs = found && request.tell_expiry
         ? valueRemainingMs(found.expiresAtMs ?? 0, now)
         : null;
@@ -216,7 +238,7 @@ export class LogCacheRequests {
       ? Number(request.ttl_ms)
       : null;
     const write = counters().then((opened) => opened.addAt(key, delta, ttlMs, now));
-    this.#add("counter add", ANSWER_BYTES, write, (state) => {
+    this.#add(request, "counter add", ANSWER_BYTES, write, (state) => {
       if (state === null) {
         const message = "counter add not served: the sum would overflow 64 bits";
         return this.#fail({ code: "invalid_request", message });
@@ -230,13 +252,16 @@ export class LogCacheRequests {
   }
 
   #add<Result>(
+    request: KeyRequest,
     operation: string,
     bytes: number,
     work: Promise<Result>,
     answer: (result: Result) => void,
   ): void {
-    this.#answers.add(bytes, work, answer, (error) => {
-      this.#fail(storageRefusal(this.#context, operation, error));
+    let refusal: Refusal;
+    this.#answers.add(bytes, work, answer, () => this.#fail(refusal), (error) => {
+      refusal = storageRefusal(this.#context, operation, error);
+      this.#order.failed(request, refusal);
     });
   }
 

@@ -5,6 +5,7 @@ import { assertEquals } from "@std/assert";
 import { CacheForwards } from "../forwarding/cache_forwards.ts";
 import { AnswerBudget } from "../output/answer_budget.ts";
 import { OrderedAnswers } from "../output/ordered_answers.ts";
+import { KeyOrder } from "./key_order.ts";
 import { LogCacheRequests } from "./log_cache_requests.ts";
 
 const VALUE = new Uint8Array(256 * 1024);
@@ -30,7 +31,7 @@ for (const type of ["cache_get", "cache_delete"]) {
   Deno.test(`${type} is charged with the stored value, or with that of a pending put`, () => {
     for (const isStored of [true, false]) {
       const { context, outbox, answers, fill } = openStream();
-      const requests = new LogCacheRequests(context, CLIENT, outbox, answers);
+      const requests = new LogCacheRequests(context, CLIENT, outbox, answers, new KeyOrder());
       const entryOf = () => isStored ? { bytes: VALUE.length } : undefined;
       const log = { entryOf, get: never, getInOrder: never, put: never, delete: never } as never;
       if (!isStored) requests.put(log, "k", VALUE, 1n);
@@ -42,7 +43,7 @@ for (const type of ["cache_get", "cache_delete"]) {
     const { context, outbox, answers, fill } = openStream();
     const result = { kind: "cached", value: VALUE, version: null, isApplied: true };
     const owner = { send: () => Promise.resolve(result) } as never;
-    const forwards = new CacheForwards(context, owner, CLIENT, outbox, answers);
+    const forwards = new CacheForwards(context, owner, CLIENT, outbox, answers, new KeyOrder());
     const send = () => forwards.serve(request, {} as never, true);
     assertEquals(fill(send), 16);
     await answers.allAnswered();

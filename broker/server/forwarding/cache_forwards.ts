@@ -2,15 +2,16 @@
 // most one request per key is in flight, so they take effect in arrival order. Their responses join
 // the stream's ordered, bounded queue.
 
-import { encodeMessage, FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
+import { encodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
 import { cacheOk, cacheValue, conditionResult, counterValue } from "../caches/cache_answers.ts";
+import { type KeyOrder, OUT_OF_TURN } from "../caches/key_order.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
 import type { CacheForward } from "./types.ts";
 import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { LogCacheRequest } from "../caches/log_cache_requests.ts";
-import { offers } from "../negotiation.ts";
+import { readsVersion } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
@@ -29,6 +30,7 @@ export class CacheForwards {
   readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
+  readonly #order: KeyOrder;
   /** The newest unfinished request for each key. */
   readonly #last = new Map<string, Promise<Forwarded>>();
   /** The size of the recent values. Only the owner knows that of the next one. */
@@ -40,7 +42,9 @@ export class CacheForwards {
     client: ClientInfo,
     outbox: Outbox,
     answers: OrderedAnswers,
+    order: KeyOrder,
   ) {
+    this.#order = order;
     this.#context = context;
     this.#forwards = forwards;
     this.#client = client;
@@ -60,11 +64,14 @@ export class CacheForwards {
 
   /** Forwards a request. Without `mayRead`, the response to a write has no value. */
   serve(request: LogCacheRequest, shard: NamedShard, mayRead: boolean): void {
-    const sendsVersions = offers(this.#client, FEATURE_CACHE_CONDITIONAL);
+    const sendsVersions = request.type === "cache_get" && readsVersion(this.#client, request);
     const forward = forwardOf(request, sendsVersions);
-    const send = () => this.#forwards.send(shard, this.#client.token, forward);
+    const send = () => this.#send(request, shard, forward);
     const key = keyOf(request);
-    const work = this.#last.get(key)?.then(send) ?? send();
+    // If the shard has just moved, this broker may still be serving the requests that this follows.
+    const earlier = this.#last.get(key) ??
+      (request.follows === undefined ? undefined : this.#answers.earlierAnswered());
+    const work = earlier?.then(send) ?? send();
     this.#last.set(key, work);
     void work.then(() => {
       if (this.#last.get(key) === work) this.#last.delete(key);
@@ -81,6 +88,18 @@ export class CacheForwards {
     }, (error) => {
       throw error;
     });
+  }
+
+  async #send(
+    request: LogCacheRequest,
+    shard: NamedShard,
+    forward: CacheForward,
+  ): Promise<Forwarded> {
+    const result: Forwarded = this.#order.isOutOfTurn(request)
+      ? { kind: "refusal", refusal: OUT_OF_TURN }
+      : await this.#forwards.send(shard, this.#client.token, forward);
+    if (result.kind === "refusal") this.#order.failed(request, result.refusal);
+    return result;
   }
 
   #fail(refusal: Refusal): void {

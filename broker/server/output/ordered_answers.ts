@@ -53,6 +53,12 @@ export class OrderedAnswers {
     while (this.#places.length > 0) await this.#change();
   }
 
+  /** Resolves when the responses that are pending now have been written. */
+  earlierAnswered(): Promise<void> {
+    if (this.#places.length === 0) return Promise.resolve();
+    return new Promise((answer) => this.#take({ bytes: 0, answer }));
+  }
+
   /** Sends a completed response, after any pending ones. */
   respond(message: Message): void {
     if (this.#places.length === 0) return encodeMessage(message, this.#outbox.writer);
@@ -62,13 +68,14 @@ export class OrderedAnswers {
 
   /**
    * Reserves the next response slot for `work`. Once all earlier responses are sent, calls `answer`
-   * with its result or `refuse` with its error.
+   * with its result or `refuse` with its error. `onError` gets the error without that wait.
    */
   add<Result>(
     bytes: number,
     work: Promise<Result>,
     answer: (result: Result) => void,
     refuse: (error: unknown) => void,
+    onError?: (error: unknown) => void,
   ): void {
     const place: Place = { bytes, answer: null };
     this.#take(place);
@@ -78,7 +85,10 @@ export class OrderedAnswers {
     };
     work.then(
       (result) => ready(() => answer(result)),
-      (error) => ready(() => refuse(error)),
+      (error) => {
+        onError?.(error);
+        ready(() => refuse(error));
+      },
     );
   }
 

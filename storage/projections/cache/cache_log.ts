@@ -355,6 +355,11 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.find(key, nowMs) === null ? this.#misses.open(key, nowMs) : null;
   }
 
+  /** @throws {StorageError} `full` if the disk has no space for a value of this size */
+  checkSpace(bytes: number): void {
+    this.#log.checkSpace(bytes);
+  }
+
   /** Stores a value if `condition`, evaluated in log order, holds; always if it is `null`. */
   putIf(
     key: string,
