@@ -30,10 +30,4 @@ export const QUICK: readonly RegExp[] = [
 ];
 
 /** Rows that are known to be worse than a release. They are reported, and do not fail the run. */
-export const KNOWN: readonly RegExp[] = [
-  /^(distance|busy client): (sessions|rate limit)$/,
-  /^distance: .*, on one$/,
-  /^busy client: (reports|pages|replay)$/,
-  /^slowed link: (jobs|locks)$/,
-  /^upgrade: pages$/,
-];
+export const KNOWN: readonly RegExp[] = [];
