@@ -5,16 +5,12 @@
 const DISTANT_MS = 10;
 /** A transfer is slow if it takes this much longer than a round trip. */
 export const SLOW_MS = 250;
-/** Small events can fill a link too, but they also arrive while a broker is only slow to answer. */
-const BEHIND_EVENTS_MS = 1000;
 
 export class ConnectionProgress {
   /** When a part of a frame last arrived, at either end, on the monotonic clock. */
   partMs = -Infinity;
   /** When the latest incoming frame that is still incomplete began to arrive; else `Infinity`. */
   downloadSinceMs = Infinity;
-  /** When bytes of a subscription or watch last arrived. */
-  eventMs = -Infinity;
   /** When a request was last found waiting for a slow transfer. */
   #delayedMs = -Infinity;
   /** The shortest time in which a request got a response, and at most a second. */
@@ -37,9 +33,7 @@ export class ConnectionProgress {
 
   /** Records that a response has been awaited since `sinceMs`. */
   awaits(sinceMs: number, nowMs: number): void {
-    const dueMs = sinceMs + this.roundTripMs;
-    const isDelayed = this.partMs > dueMs + SLOW_MS || this.eventMs > dueMs + BEHIND_EVENTS_MS;
-    if (isDelayed) this.#delayedMs = nowMs;
+    if (this.partMs - sinceMs > this.roundTripMs + SLOW_MS) this.#delayedMs = nowMs;
   }
 
   /** Records that a response took `elapsedMs`. */

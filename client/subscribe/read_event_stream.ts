@@ -64,7 +64,6 @@ export async function readEventStream(
           : { kind: "lost", cause: violation(context, "the stream ended inside a frame") };
       }
       reader.filled(view);
-      if (progress) progress.eventMs = monotonicMs();
     }
   } catch (error) {
     const known = error instanceof Error && error.name === "TransportError";
