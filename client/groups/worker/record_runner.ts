@@ -48,7 +48,7 @@ export class RecordRunner {
     const { route: { name: stream, namespace }, group } = this.#scope;
     const { attempts, subject } = claim;
     const id = `${claim.shard}:${claim.offset}`;
-    const named = subject === undefined ? {} : { subject };
+    const named: Record<string, string> = subject === undefined ? {} : { subject };
     this.#log.failed("record", { stream, group, id, ...named, attempts, reason });
     const about = subject === undefined ? "" : ` (${JSON.stringify(subject)})`;
     const what = `record ${id}${about} of ${stream} in group ${group}`;
