@@ -18,7 +18,7 @@ import { blameOldDeno, requireFileLocks } from "@felix/service/internal";
 import type { Logger } from "@felix/service";
 import { loadConfig } from "./config/load.ts";
 import type { LoadedConfig, LoadOutcome } from "./config/load.ts";
-import { USAGE } from "./config/arguments.ts";
+import { parseArguments, USAGE } from "./config/arguments.ts";
 import { NoKeySource } from "./config/combinations.ts";
 import { printConfig } from "./config/print_config.ts";
 import type { LocalMember } from "./dev/local_member.ts";
@@ -76,7 +76,7 @@ async function main(args: readonly string[]): Promise<number> {
 
 /**
  * Loads the settings. If they name no key source, joins the local development control plane in the
- * working directory, if there is one.
+ * working directory, if one runs there or starts soon.
  */
 async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome & Joined> {
   const input = { args, env: readEnvironment(), readFile: readFileOrNull };
@@ -87,7 +87,8 @@ async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome & Joined
     const { settings } = error;
     if (settings.isSet("FELIX_NODE_ID") || settings.isSet("FELIX_CATALOG_FILE")) throw error;
     bypassProxyFor();
-    const { claimLocalMember } = await import("./dev/local_member.ts");
+    const { awaitControlPlane, claimLocalMember } = await import("./dev/local_member.ts");
+    if (parseArguments(args).mode === "run") await awaitControlPlane(stderr);
     const member = await claimLocalMember({ isSet: (name) => settings.isSet(name), print: stderr });
     if (member === null) throw error;
     // This listener also keeps a reference to the lock file, which garbage collection would

@@ -38,7 +38,7 @@ Deno.test("--help and --version need no settings", async () => {
 
 Deno.test("invalid settings exit with status 2 and a one-line message", async () => {
   const cases: [string[], Record<string, string>, string][] = [
-    [[], {}, "FELIX_CONTROLPLANE_URL must be set for auth"],
+    [["--check"], {}, "FELIX_CONTROLPLANE_URL must be set for auth"],
     [["--check"], { ...BASE, FELIX_CATALOG_FILE: `${directory}/none` }, "there is no file"],
     [["--print-config"], { ...BASE, FELIX_NODE_ID: "b" }, "FELIX_CONTROLPLANE_URL"],
     [["--nonsense"], BASE, "--nonsense"],

@@ -3,7 +3,7 @@
 // first broker also provides what `deno task dev` does: streams, caches, console and `dev.json`.
 
 import { ConfigError, readFileOrNull } from "@felix/service";
-import { join, resolve } from "@std/path";
+import { dirname, join, resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
 import { removeIfThere } from "../process/files.ts";
 import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
@@ -13,6 +13,10 @@ import { ClusterFailed } from "./cluster_broker.ts";
 import { createCatalog } from "./cluster_catalog.ts";
 import { felixCommand, greeting, type RunningBrokerInfo } from "./greeting.ts";
 import { builtInCatalog, NAMESPACE, TENANT } from "./state.ts";
+
+const CONTROL_PLANE_FILE = ".felix/controlplane/controlplane.json";
+/** How long a control plane may take to create its folder, and to serve. */
+const WAIT = { folderMs: 5000, servingMs: 20_000, everyMs: 100 };
 
 /** A broker id of the local development cluster, locked for this process. */
 export interface LocalMember {
@@ -33,12 +37,31 @@ interface User {
 }
 
 /**
+ * Waits briefly for a control plane that was started in this folder together with the broker.
+ * @throws {ConfigError} `bad_file`
+ */
+export async function awaitControlPlane(print: User["print"]): Promise<void> {
+  const path = resolve(CONTROL_PLANE_FILE);
+  if (readControlPlanes(path) !== null) return;
+  print(
+    "felix-broker: waiting briefly for `deno task controlplane` in this folder; otherwise set " +
+      "FELIX_CONTROLPLANE_URL or FELIX_JWKS_FILE, or run `deno task dev` for a local broker\n",
+  );
+  const startMs = performance.now();
+  while (readControlPlanes(path) === null) {
+    const hasFolder = await Deno.stat(dirname(path)).then(() => true, () => false);
+    if (performance.now() - startMs > (hasFolder ? WAIT.servingMs : WAIT.folderMs)) return;
+    await new Promise((resolve) => setTimeout(resolve, WAIT.everyMs));
+  }
+}
+
+/**
  * Locks the first unused broker id of the local development cluster; `null` if this folder has no
  * development control plane. @throws {ConfigError} `bad_file`, `conflict`
  */
 export async function claimLocalMember(user: User): Promise<LocalMember | null> {
   const state = resolve(".felix");
-  const planes = readControlPlanes(join(state, "controlplane", "controlplane.json"));
+  const planes = readControlPlanes(resolve(CONTROL_PLANE_FILE));
   if (planes === null) return null;
   const open = (name: string) => Deno.open(join(state, name), { create: true, write: true });
   // Brokers that start together must not each generate the certificates.

@@ -1,7 +1,7 @@
 // Brokers without settings join the control plane that runs in their folder.
 
 import { connect } from "@felix/client";
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { startDevCluster } from "../support/clusters/dev_cluster.ts";
 import { done, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
@@ -23,11 +23,12 @@ Deno.test("brokers without settings join the control plane started in their fold
   };
   await using alone = start("broker");
   assertEquals((await alone.ended()).code, 2);
-  assertStringIncludes(alone.stderr, "deno task controlplane");
+  assertMatch(alone.stderr, /^.*deno task controlplane.*\n.*must be set for auth.*\n$/);
 
+  await using first = start("broker");
+  await poll(() => first.stderr.includes("waiting briefly"));
   await using planes = start("controlplane", ["--peers"], { FELIX_SHUTDOWN_PREDRAIN_MS: "0" });
   await poll(() => Deno.stat(`${folder.path}/.felix/controlplane/controlplane.json`));
-  await using first = start("broker");
   await using second = start("broker");
   const felix = felixIn(folder.path);
   await poll(async () => /broker-1.*live[^]*broker-2.*live/.test(await done(felix, "node list")));
@@ -77,6 +78,12 @@ Deno.test("the two tasks provide what the development broker does", async () => 
     const queue = client.queue("checkout", { create: true });
     await using _worker = queue.work(() => "shipped");
     assertEquals(await (await queue.add({})).result(), "shipped");
+  }
+  for (const command of ["create app --allow stream.publish:events", "rotate app"]) {
+    const credentials = `${folder.path}/app.credentials.json`;
+    await done(felix, `credential ${command} --out ${credentials}`);
+    await using client = await connect({ credentials });
+    await client.stream("events").publish("hello");
   }
   for (const flags of [[], ["--perm", "stream.publish:stream:t1/default/events"]]) {
     await using minter = start("broker/dev/dev.ts", ["token", ...flags]);

@@ -7,6 +7,7 @@ import { FelixError } from "../../errors/felix_error.ts";
 import { claimsOf } from "../../token/token_life.ts";
 import { credentialsText, readCredentials } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";
+import { parseDevelopment } from "../../token/development_file.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
@@ -60,8 +61,20 @@ async function placeOf(call: Call): Promise<Place> {
     serverName: await setting(call, "server-name") ?? own?.serverName,
     // Fall back to `--ca-file`: brokers use TLS even if the control plane does not.
     ca: caCerts?.join("\n") ?? (caFile === undefined ? undefined : await call.textOf(caFile)) ??
-      undefined,
+      await developmentCa(call, [url].flat()),
   });
+}
+
+/** The CA of the development brokers in this folder, if they use one of these control planes. */
+async function developmentCa(call: Call, urls: readonly string[]): Promise<string | undefined> {
+  try {
+    const { admin, caFile } = parseDevelopment(await call.developmentText() ?? "");
+    if (!admin?.urls.some((url) => urls.includes(url))) return undefined;
+    return await call.textOf(caFile) ?? undefined;
+  } catch {
+    // The command does not depend on a development file, which may be absent or of another user.
+    return undefined;
+  }
 }
 
 async function ownCredentials(call: Call): Promise<Credentials | null> {
