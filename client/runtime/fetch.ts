@@ -1,6 +1,7 @@
 // `fetch` with custom root certificates, and file reading. Separate from `runtime.ts`, so that the
 // admin client does not load QUIC. Browser bundles use `browser_fetch.ts`.
 
+import { defaultRoots } from "@felix/transport/internal";
 import { UnsupportedError } from "../errors/classes.ts";
 import { decodeFile } from "./decode_file.ts";
 
@@ -87,7 +88,7 @@ function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
   const advice = "leave out the CA certificates, or pass a fetch of your own";
   const https = builtin("node:https", advice);
   const tls = builtin("node:tls", advice);
-  const ca = [...caCerts, ...tls.rootCertificates];
+  const ca = [...caCerts, ...defaultRoots(tls)];
   const pem = caCerts.join();
   if (latest?.pem !== pem) latest = { pem, context: tls.createSecureContext({ ca }) };
   // Pass both: Node uses `secureContext`, and Bun uses `ca`.

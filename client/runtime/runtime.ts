@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
 import { setImmediate } from "node:timers";
-import { rootCertificates } from "node:tls";
+import tls from "node:tls";
 import {
   nativeTransport,
   quicheTransport,
@@ -15,6 +15,7 @@ import {
   webSocketTransport,
 } from "@felix/transport";
 import type { Transport } from "@felix/transport";
+import { defaultRoots } from "@felix/transport/internal";
 import { UnsupportedError } from "../errors/classes.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
@@ -38,7 +39,7 @@ const everywhereElse: Transport = {
   connect: (options) =>
     quicheTransport.connect({
       ...options,
-      caCerts: [...(options.caCerts ?? []), ...rootCertificates],
+      caCerts: [...(options.caCerts ?? []), ...defaultRoots(tls)],
     }),
 };
 

@@ -2,10 +2,11 @@
 
 import { assertEquals } from "@std/assert";
 import { connect as connectTcp, type Socket } from "node:net";
-import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import tls, { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createCertificateAuthority } from "../certificates.ts";
+import { defaultRoots } from "../default_roots.ts";
 import { certificates } from "../testing/certificates.ts";
 import {
   acceptOne,
@@ -99,7 +100,36 @@ Deno.test("tcp: a refused dial leaves nothing in memory", async () => {
   assertEquals(held() <= 1, true, `${held()} dials are still in memory`);
 });
 
-Deno.test("tcp: the built-in roots are used once the given CA has failed", async () => {
+Deno.test("tcp: the runtime's roots are used once the given CA has failed", async () => {
+  await using resources = new AsyncDisposableStack();
+  const caFile = resources.adopt(await Deno.makeTempFile(), Deno.remove);
+  await Deno.writeTextFile(caFile, certificates.authority.cert);
+  const listener = await listen(tcpTransport);
+  const serving = (async () => {
+    for (let incoming; (incoming = await listener.accept()) !== null;) {
+      incoming.accept().catch(() => {});
+    }
+  })();
+  resources.defer(() => listener.close().then(() => serving));
+  const caCerts = [(await createCertificateAuthority("another")).cert];
+  // A runtime reads its roots once, so each dial needs a process. Node 20 cannot list its CAs.
+  for (const prelude of ["", "tls.getCACertificates = undefined;"]) {
+    const program = `
+      import tls from "node:tls";
+      import { connect } from "${import.meta.resolve("../testing/pair.ts")}";
+      import { tcpTransport } from "${import.meta.resolve("./tcp_transport.ts")}";
+      ${prelude}
+      await connect(tcpTransport, ${listener.port}, ${JSON.stringify({ caCerts })});
+      Deno.exit(0);`;
+    const options = { args: ["eval", program], env: { NODE_EXTRA_CA_CERTS: caFile } };
+    const { code, stderr } = await new Deno.Command(Deno.execPath(), options).output();
+    assertEquals(code, 0, new TextDecoder().decode(stderr));
+  }
+  const roots = defaultRoots(tls);
+  assertEquals(tls.rootCertificates.filter((root) => !roots.includes(root)), []);
+});
+
+Deno.test("tcp: an untrusted server is dialled twice only the first time", async () => {
   const listener = await listen(tcpTransport);
   let dials = 0;
   const serving = (async () => {
