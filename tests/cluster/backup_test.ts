@@ -1,7 +1,7 @@
 // The commands of docs/backup.md against `felix server`.
 
 import { connect } from "@felix/client";
-import type { FelixClient } from "@felix/client";
+import type { FelixClient, WorkflowJob } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
@@ -152,4 +152,41 @@ Deno.test("a backup under load and through a failover restores into another clus
   await (await mail.add("new")).result();
   assertEquals(ran.sort(), ["new", "waiting"]);
   assertMatch(await felix("backup create backups"), /^Wrote backup 4 /);
+});
+
+Deno.test("a job's handle survives a restore, unless the backup lacks its job", async () => {
+  await using machines = await Machines.create();
+  const { credentials } = machines.admin;
+  const work = (client: FelixClient) =>
+    client.queue("orders").work(async (job: WorkflowJob) => {
+      const invoices = client.queue("invoices");
+      const first = await job.step("first", () => invoices.add("first"));
+      const named = await job.step("named", () => invoices.add("named", { id: "named" }));
+      await job.waitFor("approval");
+      const sent = await named.send("note", 1);
+      const seen = [(await named.info())?.data, sent, await named.cancel()];
+      await using _worker = invoices.work(({ data }) => data);
+      return [...seen, await first.result()];
+    });
+  await machines.launch([1, 2]);
+  {
+    await using client = await connect({ credentials, ...LONG_TIMEOUTS });
+    await client.queue("invoices", { create: true }).counts();
+    const orders = client.queue("orders", { create: true });
+    await orders.add(null, { id: "order", attempts: 1 });
+    await using _worker = work(client);
+    await poll(async () => (await orders.counts()).parked === 1, { deadlineMs: DEADLINE_MS });
+  }
+  await machines.felix("backup create backups");
+  await using client = await connect({ credentials, ...LONG_TIMEOUTS });
+  const lost = await client.queue("invoices").add("after the backup");
+  await machines.felix("stream delete invoices --yes");
+  await machines.felix("backup restore backups invoices");
+  await poll(() => client.queue("invoices").add("at the same offset"));
+  assertEquals(await lost.info(), null);
+
+  await using _worker = work(client);
+  const order = client.queue("orders").job("order");
+  await order.send("approval", true);
+  assertEquals(await order.result({ timeoutMs: DEADLINE_MS }), ["named", "stored", true, "first"]);
 });

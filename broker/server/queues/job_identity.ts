@@ -1,13 +1,23 @@
 // Spells the generated id of a job, which ties it to its stream (spec/jobs.md §1). Rule: a job
 // keeps the id that its add returned, for every client, through failovers, upgrades and restores.
 
-import { POSITION_ID } from "@felix/wire";
+import { type Message, POSITION_ID } from "@felix/wire";
 import { DENO_FEATURE_NEWEST } from "@felix/wire/internal";
 import type { StreamShard } from "../../core/mod.ts";
 import { writes } from "../record_forms.ts";
 import type { JournalCall } from "../request_types.ts";
 
 const NO_ORIGIN = {};
+/** The requests in which a job's handle repeats the log id of its add. */
+const OF_HANDLES: ReadonlySet<Message["type"]> = new Set(
+  [
+    "deno.job_get",
+    "deno.job_wait",
+    "deno.job_cancel",
+    "deno.job_promote",
+    "deno.job_send",
+  ] as const,
+);
 
 /**
  * Decides whether the ids of a shard's new jobs name its stream. `addsOrWorks` is whether the
@@ -41,6 +51,19 @@ export function resolveId<Request extends object>(request: Request, call: Journa
   if (origin === undefined || Number(shard) !== call.shard.index) return request;
   const offset = BigInt(digits!);
   return hasOrigin(call, origin, offset) ? { ...request, id: undefined, offset } : request;
+}
+
+/**
+ * `request`, with an origin in place of a handle's log id from another incarnation of the stream.
+ * A restore changes the log id, but the restored jobs keep their origin.
+ */
+export function resolveLogId<Request extends Message>(
+  request: Request,
+  shard: StreamShard,
+): Request {
+  if (!OF_HANDLES.has(request.type) || !("log_id" in request) || !request.log_id) return request;
+  const origin = parseInt(request.log_id, 10).toString(36);
+  return origin === nameOf(shard) ? request : { ...request, log_id: undefined, origin };
 }
 
 /** The `origin` of `records`, if they all have the same. */

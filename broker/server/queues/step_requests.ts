@@ -7,6 +7,7 @@ import { writes } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { originOf, spelledOut } from "./job_identity.ts";
 import { check, referenceOf } from "./job_requests.ts";
+import { forOlderWorker, readsMarks } from "./older_steps.ts";
 
 /** Bytes charged for a pending `deno.job_save` and its response. */
 export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessage): number {
@@ -23,7 +24,15 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
   const owner = await jobs.saveSteps(group, claim, request);
   const renewed = request.renews && steps.length > 0 && group.renewAttempts(claim);
   const loads = load_bytes !== undefined && jobs.steps.bytesOf(owner, claim.offset) <= load_bytes;
-  const stored = loads ? await jobs.steps.read(owner, claim.offset, true) : null;
+  let stored = loads ? await jobs.steps.read(owner, claim.offset, true) : null;
+  if (loads && stored && !readsMarks(call)) {
+    const older = forOlderWorker(stored.steps, Math.min(load_bytes, JOB_LIMITS.stepBytes));
+    if (older === null && load_bytes >= JOB_LIMITS.stepBytes) {
+      const message = "the job's steps have too many bytes for a worker before 0.7.0: upgrade it";
+      throw new GroupRefused("limit_exceeded", "fatal", message);
+    }
+    stored = older && { ...stored, steps: older };
+  }
   return {
     type: "deno.job_saved",
     request_id,

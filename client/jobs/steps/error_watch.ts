@@ -55,20 +55,25 @@ export class ErrorWatch {
   /** The first thing that the handler has looked at and the copy lacks, for a message. */
   lookedAt: string | undefined;
   readonly #errors: Error[] = [];
+  #isListing = false;
 
   /** Watches the members and the class of `error`. */
   error(error: Error, gaps: Gaps): void {
-    // On a prototype, the gaps also escape a logger that lists the error's own hidden members.
-    const real = Object.getPrototypeOf(error);
-    const prototype = Object.create(real);
-    this.#members(error, prototype, gaps);
-    if (gaps.omits.includes("toJSON")) quieten(prototype, "toJSON", ownMembers);
-    if (Object.getOwnPropertyNames(prototype).length > 0) {
-      for (const name of DESCRIBERS) quieten(prototype, name, real[name]);
-      inserted.add(prototype);
-      Object.setPrototypeOf(error, prototype);
-    }
     const { isRightFor } = gaps;
+    const real = Object.getPrototypeOf(error);
+    const holder = Object.create(real);
+    this.#members(error, holder, gaps);
+    if (gaps.omits.includes("toJSON")) quieten(holder, "toJSON", ownMembers);
+    if (Object.getOwnPropertyNames(holder).length > 0) {
+      for (const name of DESCRIBERS) quieten(holder, name, real[name]);
+      // No logger lists a prototype's members, but a copy of a known class must keep its prototype.
+      if (isRightFor === undefined) {
+        this.#adopt(error, holder);
+      } else {
+        inserted.add(holder);
+        Object.setPrototypeOf(error, holder);
+      }
+    }
     if (isRightFor === undefined) return;
     this.#errors.push(error);
     uncertain.set(error, (tested) => {
@@ -93,8 +98,31 @@ export class ErrorWatch {
     Reflect.deleteProperty(Error, Symbol.hasInstance);
   }
 
+  /**
+   * Makes the members of `holder` hidden members of `error`. They stand between two markers, which
+   * only code that lists all members reads, so that its reads in between are no looks.
+   */
+  #adopt(error: Error, holder: object): void {
+    const mark = (name: string, isListing: boolean): void => {
+      const get = (): undefined => {
+        this.#isListing = isListing;
+        // A logger may stop before the second marker.
+        if (isListing) queueMicrotask(() => this.#isListing = false);
+      };
+      Object.defineProperty(error, name, { get, configurable: true });
+    };
+    // The markers are first and last in a sorted list too.
+    mark("!felix", true);
+    for (const name of Reflect.ownKeys(holder)) {
+      // An index is that of a nested array, and would be listed before the first marker.
+      if (Object.hasOwn(error, name) || /^\d+$/.test(String(name))) continue;
+      Object.defineProperty(error, name, { ...Object.getOwnPropertyDescriptor(holder, name) });
+    }
+    mark("~felix", false);
+  }
+
   #look(what: string): void {
-    if (!isQuiet) this.lookedAt ??= what;
+    if (!isQuiet && !this.#isListing) this.lookedAt ??= what;
   }
 
   #data(value: unknown, gaps: Gaps): void {

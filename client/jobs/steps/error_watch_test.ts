@@ -141,3 +141,23 @@ Deno.test("a short body is stored whole, and `toJSON` is no look", () => {
     assertEquals(onCopy(original, use, listed), { seen: use(original), hasLooked: false });
   }
 });
+
+Deno.test("a copy reports the name of an unlisted class, also after it is stored again", () => {
+  const nameOf: Use = (error) => error.constructor.name;
+  for (const error of [new Declined(), new HttpError()]) {
+    assertEquals(onCopy(error, nameOf, []), { seen: nameOf(error), hasLooked: false });
+    const worker = new StoredErrors([], () => {});
+    const first = worker.decode(new StoredErrors([], () => {}).encode(error));
+    const second = worker.decode(worker.encode(first.error));
+    assertEquals([nameOf(second.error), second.isExact], [nameOf(error), false]);
+  }
+});
+
+Deno.test("a partial copy of a listed class has its prototype, and is still watched", () => {
+  const on = (use: Use) => onCopy(new HttpError(), use, [HttpError]);
+  const isOfClass: Use = (error) => Object.getPrototypeOf(error) === HttpError.prototype;
+  assertEquals(on(isOfClass), { seen: true, hasLooked: false });
+  const list: Use = (error) => Object.getOwnPropertyNames(error).map((name) => error[name]);
+  assert(!on(list).hasLooked);
+  assert(on((error) => list(error) && error.body).hasLooked);
+});

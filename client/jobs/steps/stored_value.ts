@@ -114,6 +114,8 @@ export function decodeValue(bytes: Uint8Array): unknown {
 /** Stores errors, and rebuilds them with the classes that one worker knows. */
 export class StoredErrors {
   readonly #known = new Map<object, KnownClass>();
+  /** A copy that is thrown again is stored under its original class, which remains unknown. */
+  readonly #standIns = new WeakMap<object, KnownClass>();
   readonly #onUnlisted: (name: string) => void;
 
   /** `onUnlisted` is called once for each stored class that another process could not rebuild. */
@@ -156,10 +158,14 @@ export class StoredErrors {
       );
       const isCertain = found[0]?.isCertain ?? false;
       isExact &&= isCertain;
-      const prototype = found.find(Boolean)?.prototype ?? Error.prototype;
-      const error = prototype === DOMException.prototype
+      const nearest = found.find(Boolean)?.prototype ?? Error.prototype;
+      const [className] = names;
+      const isUnknown = className !== undefined && found[0] === undefined;
+      const prototype = isUnknown ? this.#standIn(className, marks?.[0], nearest) : nearest;
+      const error = nearest === DOMException.prototype
         ? new DOMException(message, name)
-        : Object.setPrototypeOf(new Error(message), prototype);
+        : new Error(message);
+      Object.setPrototypeOf(error, prototype);
       const hidden = {
         name,
         stack,
@@ -180,6 +186,15 @@ export class StoredErrors {
       return error;
     };
     return { error: rebuild(decodeValue(bytes) as StoredError, watch), isExact };
+  }
+
+  /** The prototype of an empty subclass of `parent`, with the name of a class that is not known. */
+  #standIn(name: string, mark: ClassMark | undefined, parent: object): object {
+    const standIn = class extends (parent.constructor as ErrorConstructor) {};
+    Object.defineProperty(standIn, "name", { value: name });
+    const prototype = Object.setPrototypeOf(standIn.prototype, parent);
+    this.#standIns.set(prototype, { ...mark, name, prototype });
+    return prototype;
   }
 
   #gapsOf({ classes = [], marks, isPartial, omits }: StoredError, isCertain: boolean): Gaps {
@@ -265,7 +280,7 @@ export class StoredErrors {
   }
 
   #classOf(prototype: object): KnownClass {
-    const known = this.#known.get(prototype);
+    const known = this.#known.get(prototype) ?? this.#standIns.get(prototype);
     if (known !== undefined) return known;
     // Another realm has its own copies of the runtime's classes.
     const { name } = prototype.constructor;
