@@ -6,6 +6,7 @@ import type { CacheWatch, FelixClient } from "@felix/client";
 import { connectTo, withClient } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 function lettersOf(client: FelixClient): Promise<string[]> {
   const letters = client.group("events", "jobs").readDeadLetters();
@@ -26,6 +27,7 @@ async function untilExpiry(watch: CacheWatch): Promise<(string | null)[]> {
 
 testsOnOneBroker("the client reports why a record or value was removed", { durable: true }, {
   "dead letters have payload, attempts and reason": async (broker, namespace) => {
+    using _warnings = captureWarnings(DEAD);
     await using client = await connectTo(broker, { namespace });
     const jobs = client.group("events", "jobs");
     await client.stream("events").publishBatch(["a", "b", "c"]);
@@ -61,6 +63,7 @@ testsOnOneBroker("the client reports why a record or value was removed", { durab
   },
 
   "a dead letter keeps the error of its last allowed attempt": withClient(async (client) => {
+    using _warnings = captureWarnings(DEAD);
     await client.stream("events").publish("job");
     for (const [expected, limit] of [[10, { maxAttempts: 10 }], [5, {}]] as const) {
       const group = client.group("events", `group-${expected}`);

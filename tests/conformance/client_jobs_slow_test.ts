@@ -9,6 +9,7 @@ import { freeUdpPort } from "../support/free_ports.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const EMPTY = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
 const HOUR_MS = 3_600_000;
@@ -96,6 +97,7 @@ testsOnOneBroker("job queues", { durable: true }, {
 
   "a job dies after its attempts, and can be retried or discarded": onQueue(
     async (queue, client) => {
+      using _warnings = captureWarnings(DEAD);
       const [job, other] = await queue.addMany([{ data: 1, attempts: 2 }, {
         data: 2,
         attempts: 1,
@@ -194,6 +196,7 @@ testsOnOneBroker("job queues", { durable: true }, {
   }),
 
   "a schema checks job data in producer and worker": onQueue(async (unchecked, client) => {
+    using _warnings = captureWarnings(DEAD);
     const queue = client.queue("events", { schema: z.object({ to: z.string().trim() }) });
     await assertRejects(() => queue.add({ to: 1 } as never), InvalidArgumentError, "data.to:");
     const [bad, good] = await unchecked.addMany([{ data: {} }, { data: { to: " ada " } }]);

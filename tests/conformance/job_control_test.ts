@@ -7,6 +7,7 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
@@ -17,6 +18,7 @@ const aborted = ({ signal }: Job) =>
 
 testsOnOneBroker("job control", { durable: true }, {
   "an attempt that times out fails and aborts job.signal": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     const reasons: unknown[] = [];
     await using _ = queue.work(async (job) => {
       if (job.data === "listens") reasons.push(await aborted(job));
@@ -151,6 +153,7 @@ testsOnOneBroker("job control", { durable: true }, {
   }),
 
   "back-off precedence is job, then worker, then queue": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD, /ignores a string/);
     assertEquals((await queue.configure({ backoff: YEAR })).backoff?.maxMs, YEAR.baseMs);
     const fail = () => Promise.reject(new Error("no"));
     const isLong = async (options: object, retry = {}) => {
@@ -192,6 +195,7 @@ testsOnOneBroker("job control", { durable: true }, {
   }),
 
   "a batch is not repeated for a return value without an error": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     const returned = [{ rowCount: 1 }, "x", null, [1, 2], [1, new Error("no")], new Error("no")];
     await using _ = queue.workBatch(([job]) => returned[job!.data as number] as never, { size: 1 });
     const jobs = await queue.addMany(returned.map((_, data) => ({ data, attempts: 1 })));
@@ -220,6 +224,7 @@ testsOnOneBroker("job control", { durable: true }, {
   },
 
   "a batch leaves out a job that was cancelled or is invalid": onQueue(async (queue, client) => {
+    using _warnings = captureWarnings(DEAD);
     const validate = (value: unknown) =>
       Promise.resolve(value === "invalid" ? { issues: [{ message: "no" }] } : { value });
     const schema = { "~standard": { version: 1 as const, vendor: "test", validate } };

@@ -7,6 +7,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const DAY_MS = 86_400_000;
 const WAIT = { timeoutMs: 60_000 };
@@ -159,6 +160,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
   }),
 
   "retention removes completed jobs but keeps an older dead job": onQueue(async (_, client) => {
+    using _warnings = captureWarnings(/create ignores retentionMs/, DEAD);
     const queue = client.queue("events", { create: { retentionMs: 500 } });
     const dead = await queue.add("dead", { attempts: 1 });
     const done = await queue.addMany(numbers(20));

@@ -6,6 +6,7 @@ import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings } from "../support/warnings.ts";
 
 const HOUR_MS = 3_600_000;
 const jobs = (length: number) => Array.from({ length }, (_, data) => ({ data }));
@@ -58,6 +59,7 @@ testsOnOneBroker("job options", { durable: true }, {
   }),
 
   "the queue's rate takes the place of a worker's": onQueue(async (queue) => {
+    using _warnings = captureWarnings(/rate limit .* is ignored/);
     await queue.configure({ rate: { max: 3, perMs: HOUR_MS } });
     await queue.addMany(jobs(5));
     await using _ = queue.work(() => {}, { rate: { max: 1, perMs: HOUR_MS } });

@@ -9,6 +9,7 @@ import { freeUdpPort } from "../support/free_ports.ts";
 import { IN_MEMORY } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
@@ -136,6 +137,7 @@ test("what a completed job has left unfinished is logged", async (_queue, _clien
 });
 
 test("a rerun forgets the named steps, values and children only", async (queue, client) => {
+  using _warnings = captureWarnings(DEAD);
   const [children, runs] = [client.queue("orders"), [] as string[]];
   await using _children = children.work(() => runs.push("child"));
   await using _ = queue.work(async (job) => {
@@ -155,6 +157,7 @@ test("a rerun forgets the named steps, values and children only", async (queue, 
 });
 
 test("of two reruns at once, only the one that took effect says so", async (queue) => {
+  using _warnings = captureWarnings(DEAD);
   const runs: string[] = [];
   await using _ = queue.work(async (job) => {
     for (const name of ["a", "b"]) await job.step(name, () => runs.push(name));
@@ -191,6 +194,7 @@ test("a job that is postponed without a delay lets the others start", async (que
 });
 
 test("a restart with too much data is not tried again", async (queue) => {
+  using _warnings = captureWarnings(DEAD);
   await using _ = queue.work((job) => job.restart("x".repeat(2 ** 20)));
   const job = await queue.add(null);
   await assertRejects(() => job.result(SOON), FelixError, "1 MiB");
@@ -198,6 +202,7 @@ test("a restart with too much data is not tried again", async (queue) => {
 });
 
 test("a rerun of a nested step runs the steps around it, and no other", async (queue) => {
+  using _warnings = captureWarnings(DEAD);
   const runs: string[] = [];
   await using _ = queue.work(async (job) => {
     const count = await job.step("outer", async () => {
@@ -214,6 +219,7 @@ test("a rerun of a nested step runs the steps around it, and no other", async (q
 });
 
 test("a worker's step options give a step its signal", async (queue) => {
+  using _warnings = captureWarnings(DEAD);
   const signals: AbortSignal[] = [];
   const hang = (context?: StepContext) => (signals.push(context!.signal), new Promise(() => {}));
   await using _ = queue.work((job) => job.step("hang", hang), {
@@ -242,6 +248,7 @@ for (const resultTtlMs of [HOUR_MS, 1]) {
   test(
     `children end with a parent that retention removes (${resultTtlMs})`,
     async (queue, client) => {
+      using _warnings = captureWarnings(DEAD);
       const [children, runs] = [client.queue("orders"), [] as unknown[]];
       await queue.configure({ deadRetentionMs: 1, resultTtlMs });
       await using _ = queue.work(async (job) => {
@@ -321,6 +328,7 @@ if (IN_MEMORY) {
   }, { FELIX_JOB_MEMORY_BYTES: "80000" });
 
   test("children that are nested beyond the job memory die, and say why", async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     await using _ = queue.work((job) => job.children("deeper", queue, [null]));
     const top = await queue.add(null);
     await assertRejects(() => top.result({ timeoutMs: 700_000 }), FelixError, "child 0");

@@ -15,6 +15,7 @@ import { IN_MEMORY } from "../support/permissions.ts";
 import { poll, sleep, within } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { stall } from "../support/virtual_clock.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 /** Waits until the queue holds one cancelled job and nothing else. */
 async function oneIsCancelled(queue: QueueHandle): Promise<void> {
@@ -45,6 +46,7 @@ testsOnOneBroker("requests", { durable: true }, {
   }),
 
   "a failure is passed back after one attempt, and leaves no dead job": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     let runs = 0;
     await using _worker = queue.work(() => Promise.reject(new Error(`sold out ${++runs}`)));
     const error = await assertRejects(() => queue.request(1), JobError, "sold out 1");
@@ -132,6 +134,7 @@ testsOnOneBroker("requests", { durable: true }, {
   },
 
   "a caller that may add and read cancels its failed request": async (broker, namespace) => {
+    using _warnings = captureWarnings(DEAD);
     await using client = await connectTo(broker, { namespace });
     const read = `group.read:group:${broker.tenant}/${namespace}/events/*`;
     await using ada = await publisherOf(broker, namespace, "ada", read);
@@ -190,6 +193,7 @@ testsOnOneBroker("requests", { durable: true }, {
   }),
 
   "an expired job frees its id, and a retried dead job does not expire": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     const expired = await queue.add(1, { id: "a", expiresInMs: 1 });
     await poll(async () => (await expired.info())?.state === "cancelled");
     const job = await queue.add(2, { id: "a", attempts: 1, expiresInMs: 8000 });

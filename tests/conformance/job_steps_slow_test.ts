@@ -6,6 +6,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
@@ -108,6 +109,7 @@ const TESTS: Record<string, Test> = {
   },
 
   "large results of children are read in several responses": async (parents, children) => {
+    using _warnings = captureWarnings(DEAD);
     await using _child = children.work(() => "x".repeat(60_000));
     await using _parent = parents.work(async (job) =>
       (await job.children("all", children, new Array(job.data as number).fill(0))).length
@@ -119,6 +121,7 @@ const TESTS: Record<string, Test> = {
   },
 
   "a dead child fails its parent, and a retry reruns both": async (parents, children) => {
+    using _warnings = captureWarnings(DEAD);
     const runs: unknown[] = [];
     let isBroken = true;
     await using _child = children.work(({ data }) => {
@@ -139,6 +142,7 @@ const TESTS: Record<string, Test> = {
   },
 
   "a parent that has caught a child's failure never retries it": async (parents, children) => {
+    using _warnings = captureWarnings(DEAD);
     let runs = 0;
     await using _child = children.work(() => Promise.reject(new Error(`run ${++runs}`)));
     await using _parent = parents.work(async (job) => {
@@ -225,6 +229,7 @@ const TESTS: Record<string, Test> = {
   },
 
   "an interrupted run starts and stores nothing, and skips catch": async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     for (const how of ["stop", "cancel", "timeout"]) {
       for (const ending of ["throws", "returns", "nests"]) {
         const did: string[] = [];
@@ -256,6 +261,7 @@ const TESTS: Record<string, Test> = {
   },
 
   "a step that ran but cannot be stored ends the run, and skips catch": async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     const caught: unknown[] = [];
     await using worker = queue.work(async (job) => {
       const ship = async () => {
@@ -277,6 +283,7 @@ const TESTS: Record<string, Test> = {
   },
 
   "children in a queue that does not exist fail the attempt": async (queue, _, client) => {
+    using _warnings = captureWarnings(DEAD);
     await using _worker = queue.work((job) => job.children("c", client.queue("missing"), [0]));
     const job = await queue.add(null, { attempts: 1 });
     await assertRejects(() => job.result(SOON), JobError, "not found");

@@ -1,6 +1,8 @@
 // What plain `deno test` runs: every conformance file that needs no permissions. Deno gives each
 // test module its own isolate, so importing the files here loads the broker only once.
 
+import { assertEquals } from "@std/assert";
+import process from "node:process";
 import "./adapters_test.ts";
 import "./answer_order_test.ts";
 import "./bad_input_test.ts";
@@ -81,3 +83,12 @@ import "./user_token_test.ts";
 import "./viewer_test.ts";
 import "./wire_fuzz_test.ts";
 import "./wire_vectors_test.ts";
+
+const printed: string[] = [];
+process.on("warning", ({ name, message }) => {
+  if (name === "FelixWarning") printed.push(message);
+});
+
+Deno.test("the tests have captured the warnings that they provoke", () => {
+  assertEquals(printed, [], "use captureWarnings in the test that printed this");
+});

@@ -5,10 +5,12 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const EVENTS = "t1/default/events";
 
 Deno.test("a viewer sees queues, jobs and dead letters, and cannot change them", async () => {
+  using _warnings = captureWarnings(DEAD);
   await using broker = await DevBroker.start({ durable: true });
   await using owner = await connectTo(broker);
   const own = owner.queue("events");

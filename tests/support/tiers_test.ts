@@ -61,7 +61,7 @@ Deno.test("the suite imports each conformance file that runs in memory, and no m
     .map((path) => `import "./${path.slice(CONFORMANCE.length)}";`);
   const suite = files.find(({ path }) => path === CONFORMANCE_SUITE);
   assertExists(suite);
-  assertEquals<string[]>(suite.text.match(/^import .*/gm) ?? [], expected.sort());
+  assertEquals<string[]>(suite.text.match(/^import .*"\..*/gm) ?? [], expected.sort());
 });
 
 Deno.test("plain `deno test` loads only the suite, and a named folder runs its tests", async () => {
