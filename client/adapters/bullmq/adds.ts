@@ -74,7 +74,11 @@ export function jobContent(
   const isFirst = header.isUrgent || (header.waits === false && !priority && !header.opts.delay);
   const native = isFirst && !shared.priorities ? 1 : nativePriority(shared, priority || 0);
   if (native === undefined) {
-    unsupported(`the priority ${priority} here`, `remove ${queue} from the option priorities`);
+    unsupported(
+      `the priority ${priority} here`,
+      `remove ${queue} from the option priorities`,
+      "priority",
+    );
   }
   const headers = {
     [format.HEADER]: JSON.stringify(header),
@@ -283,7 +287,11 @@ export function plainPlan(job: NewJob): Plan {
 
 export function check({ job: { opts: { deduplication } }, jobId }: JobToAdd): void {
   if (jobId && (POSITION_ID.test(jobId) || jobId.startsWith(format.DEDUPLICATED))) {
-    unsupported(`the jobId ${jobId}, which looks like a generated one`, "give it a prefix");
+    unsupported(
+      `the jobId ${jobId}, which looks like a generated one`,
+      "give it a prefix",
+      "jobId",
+    );
   }
   if (!deduplication) return;
   if (jobId) unsupported("deduplication together with jobId", "use one of them");

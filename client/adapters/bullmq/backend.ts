@@ -7,7 +7,7 @@ import { refuse } from "../../jobs/job_content.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
 import { Adds, discard, type JobToAdd, type OnAdded } from "./adds.ts";
-import { ErrorCode, jobError, rangeOf, unsupported } from "./bullmq_types.ts";
+import { ErrorCode, jobError, rangeOf, unsupported, warnOnce } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
 import { Events } from "./events.ts";
@@ -43,7 +43,7 @@ const ERROR_MS = 1000;
 const INFO = "redis_version:Felix, whose console has the statistics\nused_memory_peak:0\n" +
   "uptime_in_seconds:0";
 
-/** The names of a queue's keys in Redis. They are not enumerable, so a queue can be logged. */
+/** A queue's keys in Redis. Each is `undefined` and warns; logging a queue reads none of them. */
 const NO_KEYS: object = Object.defineProperties(
   {},
   Object.fromEntries(
@@ -557,7 +557,7 @@ export class Backend {
     for (const [field, value] of Object.entries(values)) {
       if (!Object.hasOwn(SETTINGS, field)) this.#queue.meta.set(field, `${value}`);
       else if (Number(value) >= 1) settings[SETTINGS[field as "max"]] = Math.floor(Number(value));
-      else unsupported(`a global ${field} of ${value}`, "pause the queue");
+      else unsupported(`a global ${field} of ${value}`, "pause the queue", "global limit");
     }
     if (Object.keys(settings).length > 0) await this.#configure(settings);
     return Object.keys(values).length;
@@ -680,6 +680,8 @@ function noFreedKey(): never {
   unsupported("removing a deduplication key", "remove its job, or give it a `ttl`");
 }
 
-function noKeys(): never {
-  unsupported("queue.keys", "there is no Redis behind the queue, so use its methods");
+function noKeys(): undefined {
+  const message = "BullMQ on Felix has no names in queue.keys: there is no Redis behind the " +
+    "queue, so use its methods";
+  warnOnce("queue.keys", message);
 }

@@ -1,6 +1,8 @@
 // The parts of BullMQ's types and errors that the backend uses, which does not import BullMQ.
 
 import { UnsupportedError } from "../../errors/classes.ts";
+import { printWarning } from "../../internal/option_names.ts";
+import { refuse } from "../../jobs/job_content.ts";
 
 /** `removeOnComplete` or `removeOnFail`; an `age` is in seconds. */
 export type KeepRule = boolean | number | { readonly count?: number; readonly age?: number };
@@ -106,9 +108,32 @@ export function jobError(code: number, id: string, command: string, state = "act
   return Object.assign(new Error(message), { code });
 }
 
-/** Refuses a feature of BullMQ, and says what to do `instead`. */
-export function unsupported(feature: string, instead: string): never {
+/** The kinds that this process has warned of. No kind contains an application's value. */
+const warned = new Set<string>();
+
+/**
+ * Prints the first warning of each kind, because applications swallow the errors of their queues.
+ * It is a process warning, since a call can be refused before there is a client with a logger.
+ */
+export function warnOnce(kind: string, message: string): void {
+  if (warned.has(kind)) return;
+  warned.add(kind);
+  printWarning(message);
+}
+
+/** Refuses a call that Redis would take, if it has a `problem`. @throws {InvalidArgumentError} */
+export function refuseAndWarn(problem: string | null, operation: string): void {
+  if (problem !== null) warnOnce(operation, `BullMQ on Felix refuses ${operation}: ${problem}`);
+  refuse(problem, operation);
+}
+
+/**
+ * Refuses a feature of BullMQ, and says what to do `instead`. If `feature` has an application's
+ * value, such as an id, `kind` names the refusal without it.
+ */
+export function unsupported(feature: string, instead: string, kind: string = feature): never {
   const message = `BullMQ on Felix does not support ${feature}: ${instead}`;
+  warnOnce(kind, message);
   throw new UnsupportedError({ message, operation: "bullmq", feature });
 }
 
@@ -121,6 +146,7 @@ export function noSharing(id: string | undefined): never {
   unsupported(
     `joining a flow to the job with the jobId ${id}`,
     "use another id, or remove the job",
+    "shared job",
   );
 }
 

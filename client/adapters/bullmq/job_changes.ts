@@ -4,10 +4,9 @@
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { fromUtf8, toBytes } from "../../internal/bytes.ts";
-import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
 import { jobContent, untilFired } from "./adds.ts";
-import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
+import { ErrorCode, jobError, refuseAndWarn, unsupported } from "./bullmq_types.ts";
 import { partsOf, payloadOf } from "../bullmq_flows/flow_format.ts";
 import { headerOf, jsonOf, type Notes, notesOf, stateOf } from "./job_format.ts";
 import { type Held, recordOf, referenceOf, type SharedQueue } from "./shared_queue.ts";
@@ -174,7 +173,7 @@ export class JobChanges {
       const apart = await this.#takeLargeData(notes);
       const progress = encodeProgress(notes);
       const isTooLarge = progress.length > JOB_LIMITS.progressBytes;
-      refuse(
+      refuseAndWarn(
         isTooLarge ? "a job's progress entry takes over 64 KiB" : null,
         "job.report",
       );

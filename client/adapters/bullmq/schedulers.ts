@@ -9,10 +9,9 @@ import {
   type ScheduleRule,
 } from "@felix/wire";
 import { fromUtf8 } from "../../internal/bytes.ts";
-import { refuse } from "../../jobs/job_content.ts";
 import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
 import { jobContent } from "./adds.ts";
-import { type JobOpts, rangeOf, unsupported } from "./bullmq_types.ts";
+import { type JobOpts, rangeOf, refuseAndWarn, unsupported } from "./bullmq_types.ts";
 import { felixId, headerOf, idOf, repeatId, tickOf } from "./job_format.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
@@ -75,7 +74,7 @@ export class Schedulers {
     };
     const header = { name, opts: { ...opts, repeat: shown }, scheduler: id };
     const job = jobContent(queue, link, data, header);
-    refuse(jobProblem(job, JOB_LIMITS.scheduledBytes) ?? cronProblem(pattern), OPERATION);
+    refuseAndWarn(jobProblem(job, JOB_LIMITS.scheduledBytes) ?? cronProblem(pattern), OPERATION);
     // Redis replaces the job that has not started. An equal job may just as well stay.
     const { fields } = schedulerOf({ ...job, name: schedule, rule });
     const isKept = isSame && !limit &&
@@ -98,7 +97,11 @@ export class Schedulers {
     const { found, run: added } = await stored.catch((error) => {
       if (error.code !== "invalid_request") throw error;
       const reason = error.message.replace(/^.*not served: /, "");
-      return unsupported(`this schedule (${reason})`, "see the native queues' cron patterns");
+      return unsupported(
+        `this schedule (${reason})`,
+        "see the native queues' cron patterns",
+        "schedule",
+      );
     });
     if (added !== undefined) {
       return [idOf(await queue.entry(referenceOf(added)) ?? added, header), 0];

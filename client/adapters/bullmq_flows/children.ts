@@ -71,7 +71,11 @@ export async function rangeOfChildren(
 /** The result of a completed child, as JSON. */
 export function resultOfChild(child: Child): string {
   return child.value ??
-    unsupported(`a result as large as that of ${keyOf(child)}`, "store it elsewhere");
+    unsupported(
+      `a result as large as that of ${keyOf(child)}`,
+      "store it elsewhere",
+      "large result",
+    );
 }
 
 /** The `failedReason` of an ignored child. */

@@ -142,8 +142,8 @@ function checkEntries(entries: readonly FlowEntry[]): Set<string> {
       if (opts[name as keyof typeof opts]) unsupported(`${name} in a flow`, instead);
     }
     check({ job, jobId });
-    if (`${entry.queueName}${jobId}`.includes(":")) {
-      unsupported("a colon in the jobId or queueName of a flow", "use another character");
+    if (entry.queueName.includes(":")) {
+      unsupported("a colon in the queueName of a flow", "use another character");
     }
     if (keys.size === keys.add(keyOf(memberOfEntry(entry))).size) noSharing(jobId);
   }

@@ -60,11 +60,14 @@ export function keyOf({ prefix, queue, id }: Member): string {
   return `${prefix}:${queue}:${id}`;
 }
 
-/** Only a prefix can have a colon, since the ids of a flow must not. */
+/**
+ * The inverse of `keyOf`, for `getFlow`. Both a prefix and an id can have colons. As on Redis, they
+ * count as the prefix's, unless the id contains that of a scheduler's job.
+ */
 export function memberOf(key: string): Member {
-  const parts = key.split(":");
-  const [queue = "", id = ""] = parts.splice(-2);
-  return { prefix: parts.join(":"), queue, id };
+  const [, qualifiedName = "", id = ""] = /^(.+?:[^:]+):([^:]*repeat:.+:\d{13}[^:]*)$/s.exec(key) ??
+    /^(.*):(.*)$/s.exec(key) ?? [];
+  return memberIn(qualifiedName, id);
 }
 
 /** Names a job by its queue's qualified name, in which only the prefix can have a colon. */

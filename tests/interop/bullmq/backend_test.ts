@@ -11,6 +11,7 @@ import { freePortRange } from "../../support/free_ports.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
+import { captureWarnings } from "../../support/warnings.ts";
 import { bullmq, FOLDER, type Untyped } from "./library.ts";
 
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
@@ -276,9 +277,10 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals(ran, [0, 10, 100, 5]);
   });
 
-  await step("a refused call has no effect", async (open) => {
+  await step("a refused call has no effect, and each kind warns once", async (open) => {
+    using warnings = captureWarnings(/^BullMQ on Felix/);
     const queue = open.queue("refused");
-    const refused = [{ lifo: true }, { jobId: "0@1" }, {
+    const refused = [{ lifo: true }, { jobId: "0@1" }, { jobId: "0@2" }, {
       jobId: "a",
       deduplication: { id: "a" },
     }];
@@ -291,7 +293,11 @@ Deno.test("BullMQ on Felix", async (test) => {
       UnsupportedError,
     );
     assertEquals([await queue.count(), await queue.getJobSchedulersCount()], [0, 0]);
-    assertThrows(() => queue.keys.wait, UnsupportedError, "queue.keys");
+    assertEquals([queue.keys.wait, queue.keys.repeat], [undefined, undefined]);
+    assertEquals(
+      warnings.texts.map((text) => /lifo|0@\d|deduplication|schedule|queue\.keys/.exec(text)?.[0]),
+      ["lifo", "0@1", "deduplication", "schedule", "queue.keys"],
+    );
     assertThrows(() => bullmqBackend(client, { create: {} as never }), Error, "retentionMs");
   });
 

@@ -10,8 +10,19 @@ import { poll } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
 import type { Untyped } from "./library.ts";
 import { Stage } from "./scenes.ts";
+import { captureWarnings } from "../../support/warnings.ts";
 
-const QUEUES = ["refused", "producer", "worker", "many", "reused", "promoted", "restart", "id"];
+const QUEUES = [
+  "refused",
+  "producer",
+  "worker",
+  "many",
+  "reused",
+  "promoted",
+  "restart",
+  "id",
+  "cron",
+];
 const CHECKS = { stalledInterval: 200 };
 
 // BullMQ leaves short timers running.
@@ -63,6 +74,7 @@ async function testFlows(test: Deno.TestContext, hasTables: boolean) {
   };
 
   await step("what is not built is refused before any effect", "refused", async (one, two) => {
+    using _warnings = captureWarnings(/does not support/);
     const producer = one.producer();
     const flow = (opts = {}, own = {}) => node(one, "root", [node(two, "leaf", [], opts)], own);
     const { job } = await producer.add(flow({ jobId: "leaf" }, { jobId: "root" }));
@@ -90,6 +102,18 @@ async function testFlows(test: Deno.TestContext, hasTables: boolean) {
     assertEquals([await one.queue.count(), await two.queue.count()], [1, 1]);
     await one.queue.obliterate();
     assertEquals(await one.queue.count(), 0);
+  });
+
+  await step("a flow can be named after a scheduler's job", "cron", async (one, two) => {
+    const id = "repeat:nightly:1800000000000";
+    const leaves = [id, `part-${id}-1`].map((jobId) => node(two, "leaf", [], { jobId }));
+    const producer = one.producer();
+    const { job } = await producer.add(node(one, "root", leaves, { jobId: `report-${id}` }));
+    const { children } = await producer.getFlow({ id: job.id, queueName: one.name });
+    assertEquals(children.map(({ job }: Untyped) => job.id).sort(), [`part-${id}-1`, id]);
+    for (const stage of [one, two]) stage.worker(run);
+    await ran(3);
+    assertEquals(runs, ["leaf()", "leaf()", "root(leaf(),leaf())"]);
   });
 
   await step("workers add what a dead producer left out", "producer", async (one, two) => {
