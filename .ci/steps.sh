@@ -21,6 +21,7 @@ step slow full main python deno task test --slow --clusters=none "${own_steps[@]
 step installed full main npm,postgres deno task test-installed
 step releases full main npm,python,nats-server,redis-server deno task test-releases
 step recipes full main npm deno task test-recipes
+step medusa full main npm,postgres,redis-server deno task test-medusa
 step openapi full main python,go deno task test-openapi
 step kafka-oracle full main javac,mvn deno task compare-kafka
 step bench full main python,nats-server,redis-server,postgres deno task bench --smoke
