@@ -98,6 +98,8 @@ export class CacheRequest implements CallWork {
   counted = false;
   /** The request's place among those on its key; `null` for a lease, which orders its own. */
   turn: Turn<CacheCall> | null = null;
+  /** Whether the request is a write of `getOrSet`, which does not wait for space. */
+  isOfLoad = false;
   /** The stream of the latest attempt. */
   stream: SendingStream | null = null;
 

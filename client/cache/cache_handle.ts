@@ -403,7 +403,8 @@ export class FelixCache implements VersionedCache {
     const ttlMs = wholeTtl(options.ttlMs, operation);
     const lockMs = wholeTtl(options.lockMs, operation, "lockMs") ?? DEFAULT_LOCK_MS;
     const { loads, failFast } = this.#engine;
-    return await loads.join({ cache: this, failFast, key, load, ttlMs, lockMs }, options);
+    const warnOnce = (message: string) => this.#core.hooks.optionNames.warnOnce(message);
+    return await loads.join({ cache: this, failFast, key, load, ttlMs, lockMs, warnOnce }, options);
   }
 
   async withLock<Result>(

@@ -1,7 +1,9 @@
 // `getOrSet`: one loader per key across processes (spec/client.md §9). The callers of one client
 // share a load, and clients compete for a lock entry that its holder renews. Rule: a loaded value
 // is stored only while the lock is held, and only if its key was not written or deleted meanwhile.
+// A caller gets only a value that was read, loaded or stored after its call began.
 
+import { MAX_RECORD_BYTES } from "@felix/wire";
 import { LOAD_SUFFIX } from "@felix/wire/internal";
 import { CallGuard, watchCall } from "../call/call_guard.ts";
 import { lastFailure } from "../call/timed_out.ts";
@@ -31,6 +33,7 @@ export interface LoadRequest {
   readonly load: (signal: AbortSignal) => BytesLike | Promise<BytesLike>;
   readonly ttlMs: number | null;
   readonly lockMs: number;
+  readonly warnOnce: (message: string) => void;
 }
 
 interface Load {
@@ -38,13 +41,24 @@ interface Load {
   readonly abort: AbortController;
   result?: Promise<Uint8Array>;
   callers: number;
-  /** `outdated`: the key was written or deleted while the loader ran. */
-  state: "waiting" | "loading" | "outdated";
+  /** The number of the last call that began before the value was known to be current. */
+  covered: number;
+  /** Whether the load has tried to store its value, and could not. */
+  isUnstored: boolean;
+}
+
+/** What a load knows of its callers. */
+interface Callers {
+  readonly mustLoad: boolean;
+  isWanted(): boolean;
+  /** Runs `ask`. Unless its answer is `null`, the value is current for all calls made so far. */
+  covering<Answer>(ask: () => Promise<Answer>): Promise<Answer>;
 }
 
 /** The loads in flight of one client. */
 export class SharedLoads {
   readonly #loads = new Map<string, Load>();
+  #calls = 0;
 
   /** Joins the load of a key, or starts one. `options` end only this caller's wait. */
   async join(request: LoadRequest, options: CallOptions): Promise<Uint8Array> {
@@ -59,27 +73,32 @@ export class SharedLoads {
       reject(new TimeoutError(timeoutMs, { message, operation: OPERATION, cause }));
     };
     const unwatch = watchCall(options, reject, expire);
+    const number = ++this.#calls;
+    // A call that came too late for an unstored value loads its own, even in an outage.
+    let mustLoad = false;
     for (;;) {
       const running = this.#loads.get(id);
-      const load = running ?? this.#start(id, request);
-      const isLate = load.state !== "waiting";
+      const load: Load = running ?? this.#start(id, request, mustLoad);
       load.callers++;
       try {
         // The running load may be waiting for a request that it sent before an outage was noticed.
-        const result = running ? request.failFast.run(OPERATION, () => load.result!) : load.result!;
+        const result = running && !mustLoad
+          ? request.failFast.run(OPERATION, () => load.result!)
+          : load.result!;
         const value = await Promise.race([result, ended]);
-        // A caller that came after the loader began may also have come after the change.
-        if (isLate && load.state === "outdated") continue;
+        if (this.#loads.get(id) === load) this.#loads.delete(id);
+        mustLoad = load.isUnstored;
+        if (number > load.covered) continue;
         unwatch?.();
         return new Uint8Array(value);
       } catch (error) {
         unwatch?.();
         throw error;
       } finally {
-        if (--load.callers === 0 || load.state === "outdated") {
+        if (--load.callers === 0) {
           if (this.#loads.get(id) === load) this.#loads.delete(id);
+          load.abort.abort();
         }
-        if (load.callers === 0) load.abort.abort();
       }
     }
   }
@@ -98,10 +117,22 @@ export class SharedLoads {
     for (const id of this.#loads.keys()) if (id.startsWith(start)) this.#loads.delete(id);
   }
 
-  #start(id: string, request: LoadRequest): Load {
-    const load: Load = { abort: new AbortController(), callers: 0, state: "waiting" };
+  #start(id: string, request: LoadRequest, mustLoad: boolean): Load {
+    const load: Load = { abort: new AbortController(), callers: 0, covered: 0, isUnstored: false };
     this.#loads.set(id, load);
-    load.result = getOrLoad(request, load, () => this.#loads.get(id) === load);
+    load.result = getOrLoad(request, load, {
+      mustLoad,
+      isWanted: () => this.#loads.get(id) === load,
+      covering: async (ask) => {
+        // The calls of this tick count too: nothing is sent before it ends.
+        const [covered, answer] = await Promise.all([
+          Promise.resolve().then(() => this.#calls),
+          ask(),
+        ]);
+        if (answer !== null) load.covered = covered;
+        return answer;
+      },
+    });
     return load;
   }
 }
@@ -121,7 +152,7 @@ function failingFast({ cache, failFast }: LoadRequest): LoadCache {
 async function getOrLoad(
   request: LoadRequest,
   load: Load,
-  isWanted: () => boolean,
+  { mustLoad, isWanted, covering }: Callers,
 ): Promise<Uint8Array> {
   const { key, ttlMs, lockMs } = request;
   const { signal } = load.abort;
@@ -137,14 +168,14 @@ async function getOrLoad(
     return { signal: round.signal };
   };
   let limit = nextRound();
-  try {
+  const valueOrMiss = async (): ReturnType<LoadCache["getOrMiss"]> => {
     for (let polls = 0; holders.size <= MAX_AWAITED_LOADS; polls++) {
       if (polls > 0) {
         const pause = new Promise((resolve) => setTimeout(resolve, pollDelayMs(polls - 1)));
         await unlessAborted(pause, signal);
         limit = nextRound();
       }
-      const cached = await cache.get(key, limit);
+      const cached = await covering(() => cache.get(key, limit));
       if (cached !== null) return cached;
       signal.throwIfAborted();
       if (await lock.acquire(null, limit)) break;
@@ -153,20 +184,41 @@ async function getOrLoad(
     }
     // Check the cache again: the lock's previous holder may have stored a value just before it
     // released the lock.
-    const miss = await cache.getOrMiss(key, limit);
+    return await covering(() => cache.getOrMiss(key, limit));
+  };
+  const goOnUnstored = (error: unknown, isTolerated: boolean): undefined => {
+    if (lacksCapacity(error)) {
+      const cause = error.detail?.reason ?? error.code;
+      request.warnOnce(
+        `the cache ${cache.namespace}/${cache.name} cannot store values (${cause}), so getOrSet ` +
+          "returns them uncached: check its maxBytes, and the broker's memory, disk and quotas",
+      );
+    } else if (!isTolerated || !isOutage(error)) throw error;
+    load.isUnstored = true;
+  };
+  try {
+    const miss = await valueOrMiss().catch((error) => goOnUnstored(error, mustLoad));
     if (typeof miss === "object") return miss;
     signal.throwIfAborted();
-    load.state = "loading";
-    const value = await runLoader(request, signal).finally(() => limit = nextRound());
+    const value = await covering(() => runLoader(request, signal)).finally(() =>
+      limit = nextRound()
+    );
     try {
-      if (await lock.read(limit) === null || !isWanted()) return value;
+      if (miss === undefined || await lock.read(limit) === null || !isWanted()) return value;
+      if (value.length > MAX_RECORD_BYTES) {
+        throw new FelixError("limit_exceeded", {
+          message: "the value is too large",
+          operation: OPERATION,
+        });
+      }
       const options = ttlMs === null ? limit : { ...limit, ttlMs };
-      if (await cache.putVersioned(key, value, miss, options) !== null) return value;
-      load.state = "outdated";
-      return await cache.get(key, limit) ?? value;
+      if (await covering(() => cache.putVersioned(key, value, miss, options)) !== null) {
+        return value;
+      }
+      return await covering(() => cache.get(key, limit)) ?? value;
     } catch (error) {
-      if (isOutage(error)) return value;
-      throw error;
+      goOnUnstored(error, true);
+      return value;
     }
   } finally {
     await round!.wait(lock.release()).catch(() => {});
@@ -184,11 +236,20 @@ async function runLoader({ load }: LoadRequest, signal: AbortSignal): Promise<Ui
   throw new InvalidArgumentError({ message, operation: OPERATION });
 }
 
+/** Whether a write was refused for lack of space, which a retry will not find either. */
+export function lacksCapacity(error: unknown): error is FelixError {
+  if (!(error instanceof FelixError)) return false;
+  const reason = error.detail?.reason;
+  // A quota of a rate has the same reason, and is worth waiting for.
+  const isOverQuota = reason === "tenant_quota" && error.message.includes("MAX_STORED_BYTES");
+  return isOverQuota || reason === "disk_full" || error.code === "limit_exceeded";
+}
+
 /** Whether the broker cannot store a value for now, which is no reason to withhold it. */
 function isOutage(error: unknown): boolean {
   return error instanceof ConnectionError || error instanceof TimeoutError ||
     (error instanceof FelixError &&
-      (error.retryable || error.outcomeUnknown || error.detail?.reason === "key_memory"));
+      (error.retryable || error.outcomeUnknown));
 }
 
 function unlessAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {

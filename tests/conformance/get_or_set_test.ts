@@ -1,7 +1,7 @@
 // `getOrSet` with two clients of one broker (spec/client.md §9).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { InvalidArgumentError, TimeoutError } from "@felix/client/errors";
+import { AuthError, InvalidArgumentError, TimeoutError } from "@felix/client/errors";
 import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -136,4 +136,31 @@ Deno.test("getOrSet returns the loaded value if the broker is lost meanwhile", a
   await using client = await connectTo(broker);
   const load = () => broker.kill().then(() => "loaded");
   assertEquals(await text(client.cache("wide").getOrSet("k", load)), "loaded");
+});
+
+Deno.test("getOrSet serves what the cache has no space for, and warns once", async () => {
+  const caches = [{ name: "small", shards: 1, max_bytes: 1000 }];
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", caches }] }] };
+  const env = { FELIX_TENANT_MAX_STORED_BYTES: "100000" };
+  await using broker = await DevBroker.start({ durable: true, catalog, env });
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
+  await using client = await connectTo(broker, { logger });
+  const serve = async (bytes: number) =>
+    assertEquals(
+      (await client.cache("small").getOrSet("k", () => new Uint8Array(bytes))).length,
+      bytes,
+    );
+  for (const bytes of [2000, 3000, 17_000_000]) await serve(bytes);
+  await client.stream("events").publish(new Uint8Array(200_000));
+  for (const bytes of [1, 2]) await serve(bytes);
+  assertEquals(warnings.map((text) => /\((\w+)\)/.exec(text)?.[1]), [
+    "limit_exceeded",
+    "tenant_quota",
+  ]);
+  assertEquals(await broker.metric("felix_quota_refusals_total"), 2);
+
+  const token = await broker.mintToken(["cache.read:cache:t1/default/small"]);
+  await using reader = await connectTo(broker, { token });
+  await assertRejects(() => reader.cache("small").getOrSet("k", () => "a"), AuthError);
 });
