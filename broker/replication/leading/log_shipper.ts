@@ -121,10 +121,10 @@ export class LogShipper {
   /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
   /**
-   * For a compacted log: `base` is its first offset after the last compaction. A follower may
-   * delete its records below `base` once it has reached `until`, and so has their rewritten copies.
+   * For a compacted log: `base` is its first offset after each compaction, oldest first. A follower
+   * may delete its records below `base` once it has reached `until`, and so has their copies.
    */
-  #trimmed = { base: 0, until: 0 };
+  readonly #trimmed: { readonly base: number; readonly until: number }[] = [];
   /** The calls of `whenShipped` that wait. */
   readonly #trims = new Set<{ readonly offset: number; readonly end: () => void }>();
 
@@ -384,7 +384,7 @@ export class LogShipper {
     const { node, cursor, cancel } = follower;
     const { copy, mayShip } = this.#setup;
     if (this.#ended || cancel !== null || cursor.halted === "fenced") return false;
-    if (cursor.halted !== null || this.#isToTrim(follower)) return true;
+    if (cursor.halted !== null || this.#trimOf(follower) !== null) return true;
     return cursor.next < copy.log.tail && mayShip?.(node) !== false;
   }
 
@@ -400,12 +400,18 @@ export class LogShipper {
     return true;
   }
 
-  /** Whether the follower may delete compacted records, because it has their rewritten copies. */
-  #isToTrim({ cursor, base }: Follower): boolean {
+  /** The offset below which the follower may now delete compacted records; `null` for none. */
+  #trimOf({ cursor, base }: Follower): number | null {
     const { copy: { log }, isCompacted } = this.#setup;
-    if (!isCompacted || base >= log.base) return false;
-    if (this.#trimmed.base < log.base) this.#trimmed = { base: log.base, until: this.durableEnd };
-    return cursor.confirmed >= this.#trimmed.until;
+    if (!isCompacted || base >= log.base) return null;
+    const trimmed = this.#trimmed;
+    if ((trimmed.at(-1)?.base ?? 0) < log.base) {
+      trimmed.push({ base: log.base, until: this.durableEnd });
+      // A follower that has not reached the log's start is rebuilt instead.
+      while ((trimmed[1]?.until ?? Infinity) <= log.base) trimmed.shift();
+    }
+    const reached = trimmed.findLast(({ until }) => until <= cursor.confirmed)?.base ?? 0;
+    return reached > base ? reached : null;
   }
 
   /** The next request; `null` if the log cannot be read, or the follower must wait. */
@@ -413,7 +419,8 @@ export class LogShipper {
     const { next, confirmed, halted } = follower.cursor;
     const { copy } = this.#setup;
     const { base, generations } = copy.log;
-    if (halted === null && this.#isToTrim(follower)) return { kind: "bootstrap", base };
+    const trim = halted === null ? this.#trimOf(follower) : null;
+    if (trim !== null) return { kind: "bootstrap", base: trim };
     if (halted !== null) {
       follower.endRebuild ??= this.#setup.pace.begin();
       follower.isQueued = follower.endRebuild === null;
@@ -466,7 +473,7 @@ export class LogShipper {
     if (answer?.kind === "stored") {
       if (follower.isFull) this.#noteFull(follower, false);
       follower.failures = follower.failedRebuilds = 0;
-      if (request.kind === "bootstrap") follower.base = request.base;
+      if ("base" in request) follower.base = request.base;
       follower.cursor = movedBy(cursor, request, answer.durable);
       if (follower.endRebuild !== null && follower.cursor.next >= this.durableEnd) {
         follower.endRebuild();

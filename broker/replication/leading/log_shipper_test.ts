@@ -160,3 +160,36 @@ Deno.test("compaction waits a limited time for a slow follower, not for a failed
   assertEquals(await after(timers.get(5000)!), [1, 2]);
   lead.end();
 });
+
+Deno.test("a follower that stays one compaction behind still frees the earlier ones", async () => {
+  const store = await simulatedStore();
+  const log = await store.openLog("caches", KEY);
+  const bases: number[] = [];
+  let answer = () => {};
+  const lead = new LogShipper({
+    ...PLAIN,
+    isCompacted: true,
+    copy: new ReplicaLog(log),
+    followers: [{ node: "slow", isVoter: true }],
+    ask: (_node, request) =>
+      new Promise((resolve) => {
+        const durable = log.tail;
+        answer = () => resolve({ kind: "stored", durable });
+        if (request.kind !== "bootstrap") return;
+        bases.push(request.base);
+        answer();
+      }),
+    later: () => () => {},
+    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+  });
+  for (let offset = 0; offset < 6; offset++) {
+    await log.append([{ payload: new Uint8Array(10) }]);
+    await log.roll();
+    await log.trimBefore(Math.max(0, offset - 1));
+    answer();
+    lead.wake();
+    for (let turn = 0; turn < 500; turn++) await null;
+  }
+  assertEquals([log.base, bases], [4, [1, 2, 3]]);
+  lead.end();
+});
