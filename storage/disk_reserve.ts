@@ -12,6 +12,8 @@ const DEFAULT_SHARE = 1 / 8;
 const MAX_DEFAULT_BYTES = 1024 * 1024 * 1024;
 /** Writes resume once free space is this multiple of the reserve, to avoid flapping. */
 const RESUME_FACTOR = 1.25;
+/** Caches give way this part of the reserve before writes are refused. */
+const MARGIN_SHARE = 1 / 8;
 /** Minimum bytes appended between two write-triggered measurements of free space. */
 const MIN_STEP_BYTES = 64 * 1024;
 /** The most of the reserve that counts as free while compaction has borrowed it. */
@@ -36,6 +38,8 @@ export interface ReserveStatus extends DiskSpace {
 export class DiskReserve {
   /** The latest measurement; `null` if free space is unknown. */
   status: ReserveStatus | null = null;
+  /** The size of the logs whose entries may be evicted. Their owners keep it current. */
+  evictableBytes = 0;
   readonly #space: () => DiskSpace | undefined;
   readonly #settings: ReserveSettings;
   readonly #counters: StorageCounters;
@@ -79,6 +83,13 @@ export class DiskReserve {
     if (reserveBytes > 0) this.#safeBelow = this.#measuredAt + spareBytes / (2 * writers);
     this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
     return this.status;
+  }
+
+  /** The bytes that must be freed for new data to be accepted with a margin, as last measured. */
+  get missingBytes(): number {
+    if (this.status === null) return 0;
+    const { freeBytes, reserveBytes, isLow } = this.status;
+    return Math.max(0, reserveBytes * ((isLow ? RESUME_FACTOR : 1) + MARGIN_SHARE) - freeBytes);
   }
 
   /** Free bytes above the level at which refused writes resume; `Infinity` if unknown. */

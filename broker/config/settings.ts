@@ -35,7 +35,7 @@ export interface BrokerSettings
     Omit<Values<typeof LISTENER_SETTINGS>, "quicListener">,
     Values<typeof IDENTITY_SETTINGS>,
     Values<typeof CLUSTER_SETTINGS>,
-    Omit<Values<typeof STORAGE_SETTINGS>, "fsyncMode">,
+    Omit<Values<typeof STORAGE_SETTINGS>, "compactionFollowsWrites" | "fsyncMode">,
     Values<typeof GROUP_SETTINGS>,
     Values<typeof PUBLISH_SETTINGS>,
     Values<typeof LIMIT_SETTINGS>,
@@ -48,6 +48,8 @@ export interface BrokerSettings
   readonly fsyncMode: "none" | "periodic" | "on_commit";
   /** Whether the small appends of many shards share one fsync in mode `on_commit`. */
   readonly sharesFsync?: boolean;
+  /** Whether compaction may exceed its throttle to keep up with puts; absent: no. */
+  readonly compactionFollowsWrites?: boolean;
   /** The memory of the broker with all its workers; absent: unlimited. */
   readonly memoryBytes?: number;
   /** The budgets that share `memoryBytes`, and so may get less than their size; absent: none. */

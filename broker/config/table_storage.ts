@@ -83,6 +83,15 @@ export const STORAGE_SETTINGS = {
         "unlimited.",
     },
   ),
+  compactionFollowsWrites: setting(
+    "FELIX_STORAGE_COMPACTION_FOLLOWS_WRITES",
+    BOOLEAN,
+    "true, unless the throttle is set",
+    {
+      derive: (settings) => !settings.isSet("FELIX_STORAGE_COMPACTION_BYTES_PER_SEC"),
+      summary: "Whether compaction may exceed its throttle by what it needs to keep up with puts.",
+    },
+  ),
   recordHeaders: setting("FELIX_RECORD_HEADERS", BOOLEAN, "true", {
     key: "record_headers",
     summary:

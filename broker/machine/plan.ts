@@ -175,7 +175,11 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
   const { zone } = machines.find((machine) => machine.id === id)!;
   const variables: Variables = {
     ...workers > 1 && !machine.hasConfigFile &&
-      { FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: `${Math.floor(2 ** 26 / workers)}` },
+      {
+        FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: `${Math.floor(2 ** 26 / workers)}`,
+        FELIX_STORAGE_COMPACTION_FOLLOWS_WRITES:
+          `${!env["FELIX_STORAGE_COMPACTION_BYTES_PER_SEC"]}`,
+      },
     ...peerTransport !== undefined && { FELIX_INTERNAL_TRANSPORT: peerTransport },
     ...fsyncMode && !machine.hasConfigFile && { FELIX_DURABLE_FSYNC_MODE: fsyncMode },
     ...zone !== undefined && { FELIX_NODE_ZONE: zone },

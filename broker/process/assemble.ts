@@ -124,6 +124,7 @@ function cacheEnvironment(
   return {
     values,
     pace: throttle,
+    onPut: settings.compactionFollowsWrites ? (bytes) => throttle.follow(bytes) : undefined,
     nowMs: clock.nowMs,
     isClockTrusted: clock.isTrusted,
     isUncounted: isLeaseKey,

@@ -5,7 +5,7 @@
 import type { ReserveStatus } from "../disk_reserve.ts";
 
 /** The garbage that a log may hold, as a share of its live bytes, by the state of the disk. */
-const GARBAGE_SHARE = { ample: 1, low: 1 / 4, full: 1 / 32 } as const;
+export const GARBAGE_SHARE = { ample: 1, low: 1 / 4, full: 1 / 32 } as const;
 
 /** The bytes of garbage above which a log with `liveBytes` is compacted; `disk` may be unknown. */
 export function allowedGarbageBytes(liveBytes: number, disk: ReserveStatus | null): number {

@@ -44,6 +44,8 @@ export interface Compactable {
   copyBelow(cut: number, spend: Spend): Promise<void>;
   /** The most bytes that `copyBelow` would append to the log now. @throws {StorageError} */
   copyBytesBelow(cut: number, spend: Spend): Promise<number>;
+  /** Whether a slow reader needs records below `cut`, so that they must stay for now. */
+  isReadBelow?(cut: number): boolean;
   /** Resolves once the reads now in flight have ended. They may still need replaced records. */
   readersGone(): Promise<unknown>;
 }
@@ -76,7 +78,7 @@ export class Compactor {
   #retryBytes = 0;
   /** Whether a failure was reported, and no step has completed since. */
   #isFailing = false;
-  /** No record below this offset is needed, but a backup or a failure may have delayed the trim. */
+  /** No record below this offset is needed, but a reader or a failure may have delayed the trim. */
   #copiedBelow = 0;
   /** The last result of `copyBytesBelow`, and the state for which it holds. */
   #measured = { cut: 0, logBytes: 0, copyBytes: 0 };
@@ -196,7 +198,7 @@ export class Compactor {
       await unlessAborted(writes.secure(), signal);
       if (!log.volume?.status?.isLow) await unlessAborted(writes.shipped(cut), signal);
       await target.readersGone();
-      await this.#trim(cut);
+      if (!target.isReadBelow?.(cut)) await this.#trim(cut);
     } finally {
       log.volume?.repay(borrowedBytes);
     }

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
+import { poll } from "../../tests/support/poll.ts";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
@@ -287,4 +288,86 @@ Deno.test("less free space never allows more garbage, and some is always allowed
     assert(liveBytes / 32 <= allowed(free) && allowed(free) <= allowed(free + more));
     assert(allowed(free + more) <= allowedGarbageBytes(liveBytes, null));
   }));
+});
+
+Deno.test("only a cache with a limit gives way on a full disk, and only if that helps", async () => {
+  for (
+    const [hasLimit, keys, isFreed] of [[true, 400, true], [false, 400, false], [
+      true,
+      40,
+      false,
+    ]] as const
+  ) {
+    await using volume = await Volume.open();
+    if (hasLimit) volume.cache.setLimit({ maxBytes: VOLUME_BYTES, isPinned: () => false });
+    await volume.put(keys);
+    volume.leave(400 * KIB);
+    for (let second = 0; second < 5; second++) {
+      await volume.tick();
+      volume.cache.sweep(1, 100);
+      await volume.cache.projection.writes.settled();
+    }
+    assertEquals([!volume.store.reserve.status!.isLow, volume.cache.size < keys], [
+      isFreed,
+      isFreed,
+    ]);
+    assert(volume.cache.size > keys / 2);
+  }
+});
+
+Deno.test("compaction waits for a watch's first values, unless the disk is short", async () => {
+  for (const isShort of [false, true]) {
+    await using volume = await Volume.open();
+    await volume.put(100);
+    const started = volume.cache.watch({ prefix: "" }, { kind: "retained", nowMs: 1 }, KIB);
+    assert(started.kind === "watching");
+    const { watch } = started;
+    await volume.put(300, (at) => at % 100);
+    if (isShort) volume.leave(600 * KIB);
+    await volume.tick();
+    const offsets: number[] = [];
+    while (watch.behind) {
+      await watch.fetch();
+      assert(watch.queued < 70, "the values come in pages");
+      for (let change = watch.take(); change; change = watch.take()) offsets.push(change.offset);
+    }
+    // The queue of live changes had space for one.
+    const length = isShort ? 0 : 101;
+    assertEquals([offsets, watch.missed], [Array.from({ length }, (_, at) => at), length]);
+    await volume.tick();
+    assert(volume.log.base > 100);
+  }
+});
+
+Deno.test("a watch reads neighbouring values from the log together", async () => {
+  await using volume = await Volume.open();
+  await volume.put(100);
+  const read = volume.log.read.bind(volume.log);
+  let reads = 0;
+  volume.log.read = (...args) => {
+    reads++;
+    return read(...args);
+  };
+  const pages = volume.cache.firstState({ prefix: "" }, 1);
+  while (!pages.isDone) await pages.next();
+  assert(reads < 15, `${reads} reads`);
+});
+
+Deno.test("the copies of a segment do not wait for each other's commits", async () => {
+  await using volume = await Volume.open({ bytes: 1024 * MIB });
+  await volume.put(800);
+  const { promise, resolve } = Promise.withResolvers<void>();
+  volume.cache.projection.writes.begin({ commit: () => promise, secure: () => promise });
+  const copied = volume.cache.copyBelow(800, () => Promise.resolve());
+  await poll(() => volume.log.tail === 1600).finally(resolve);
+  await copied;
+});
+
+Deno.test("a throttle that follows the writers lets compaction keep up with them", async () => {
+  const sleeps: number[] = [];
+  const throttle = new Throttle(1000, () => 0, (ms) => Promise.resolve(void sleeps.push(ms)));
+  const { signal } = new AbortController();
+  throttle.follow(1e6);
+  for (const bytes of [900, 900]) await throttle.spend(bytes, signal);
+  assertEquals(sleeps, [0, 900]);
 });

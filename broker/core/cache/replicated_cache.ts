@@ -101,6 +101,10 @@ export class ReplicatedCache {
     return write(this.quorum, () => this.log.touch(key, ttlMs, nowMs), () => false);
   }
 
+  beginClear(prefix: string): Promise<void> {
+    return read(this.quorum, this.log.beginClear(prefix));
+  }
+
   clear(keys: readonly string[], prefix: string): Promise<number> {
     return write(this.quorum, () => this.log.clear(keys, prefix), (count) => count > 0);
   }

@@ -85,6 +85,8 @@ export async function clearKeys(request: CacheClearMessage, call: Call): Reply {
   if ((request.first?.length ?? 0) > CLEAR_KEYS) {
     return { code: "invalid_request", message: `first may have at most ${CLEAR_KEYS} keys` };
   }
+  const isFirstOnLog = request.after === undefined && !(shard instanceof CacheStore);
+  if (isFirstOnLog) await shard.beginClear(request.prefix);
   const wallMs = call.context.wallMs();
   const page = pageOf(shard, request, CLEAR_KEYS, wallMs);
   const kept = new Set(request.keep);

@@ -158,13 +158,31 @@ export class CacheEntries {
     }
   }
 
+  /** The offset and the row of each live entry, in turns: of `keys`, or for `null` of all. */
+  places(keys: Iterable<string> | null, nowMs: number): number[] {
+    const places: number[] = [];
+    const add = (row: number): void => {
+      if (row !== -1 && this.#isLive(row, nowMs)) places.push(this.#table.get(row, OFFSET), row);
+    };
+    if (keys === null) {
+      this.loadRows(Infinity);
+      for (let row = 0; row < this.#table.size; row++) add(row);
+    } else for (const key of [...keys]) add(this.#find(key));
+    return places;
+  }
+
+  /** The entry at `offset` if it still is in `row`, with its value if memory holds it. */
+  inRow(row: number, offset: number): CacheEntry | undefined {
+    if (row >= this.#table.size || this.#table.get(row, OFFSET) !== offset) return undefined;
+    const entry = entryAt(this.#table, row);
+    entry.value = this.#table.valueAt(row);
+    return entry;
+  }
+
   /** The keys in `range` that are live at `nowMs`; see `KeyTable.sortedKeys`. */
   sortedKeys(range: Omit<KeyRange, "before">, nowMs: number): Iterable<string> {
     this.loadRows(Infinity);
-    return this.#table.sortedKeys(range, nowMs, (row) => {
-      const expiresAtMs = Math.abs(this.#table.get(row, EXPIRY));
-      return expiresAtMs === 0 || expiresAtMs > nowMs;
-    });
+    return this.#table.sortedKeys(range, nowMs, (row) => this.#isLive(row, nowMs));
   }
 
   sweepOrder(nowMs: number): void {
@@ -229,6 +247,11 @@ export class CacheEntries {
     const row = this.#load(stored, key);
     if (2 * this.#unused < snapshot.rows) this.loadRows(DRAIN_ROWS);
     return row;
+  }
+
+  #isLive(row: number, nowMs: number): boolean {
+    const expiresAtMs = Math.abs(this.#table.get(row, EXPIRY));
+    return expiresAtMs === 0 || expiresAtMs > nowMs;
   }
 
   #add(key: string): number {

@@ -12,7 +12,13 @@ import type { Replayed } from "./cache_change.ts";
 import { CacheEntries } from "./cache_entries.ts";
 import { CacheEntry } from "./cache_entry.ts";
 import { CacheWatchers } from "./cache_watchers.ts";
-import type { CacheChange, KeyFilter, WatchResult, WatchStart } from "./cache_watchers.ts";
+import type {
+  CacheChange,
+  KeyFilter,
+  ValuePages,
+  WatchResult,
+  WatchStart,
+} from "./cache_watchers.ts";
 import { CacheWrite } from "./cache_writes.ts";
 import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./cache_writes.ts";
 import {
@@ -23,6 +29,7 @@ import {
 } from "../compactor.ts";
 import { type CacheLimit, EntryTooLargeError, Evictor } from "./evictor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
+import { FirstState, NEAR_RECORDS } from "./first_state.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogCommitter } from "../ordered_writes.ts";
 import type { KeyRange } from "./key_bytes.ts";
@@ -36,8 +43,10 @@ import type { ValueMemory } from "./value_memory.ts";
 const FLOOR_BYTES = 1024 * 1024;
 /** Records that compaction examines for one append of copies. */
 const COPIES_PER_STEP = 512;
-/** Values at most this many records apart are fetched in one disk read of up to `RUN_BYTES`. */
-const NEAR_RECORDS = 16;
+/** Compaction waits for the commit of its copies once they take this much memory. */
+const PENDING_COPY_BYTES = 8 * 1024 * 1024;
+const COPY_OVERHEAD_BYTES = 1024;
+/** The most that one read fetches of values that lie close together. */
 const RUN_BYTES = 1024 * 1024;
 
 /** The resources shared by a broker's cache logs. */
@@ -50,6 +59,8 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly nowMs: () => number;
   /** While this is false, compaction keeps the entries that seem to have expired. */
   readonly isClockTrusted?: () => boolean;
+  /** Called with the size of each committed put, other than the copies of compaction. */
+  readonly onPut?: ((bytes: number) => void) | undefined;
   /** Whether reads of a key are left out of the hits and misses. */
   readonly isUncounted?: (key: string) => boolean;
   /**
@@ -330,6 +341,15 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
+   * Ends the loads of keys with `prefix`, and waits until the puts that are already in the log can
+   * be listed, so that a `clear` misses none.
+   */
+  beginClear(prefix: string): Promise<void> {
+    this.#misses.closeAll(prefix);
+    return this.projection.writes.settled();
+  }
+
+  /**
    * Removes `keys`, and resolves to how many had an entry. Values that clients are loading for any
    * key with `prefix` will not be stored.
    */
@@ -417,6 +437,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Writes deletes for up to `max` expired entries and returns how many. */
   sweep(nowMs: number, max: number): number {
+    this.#evictor?.fitToDisk(this.#log, this.#environment.compactionFloorBytes ?? FLOOR_BYTES);
     this.#evictor?.run();
     this.#watchers.sweep();
     this.#table?.sweepOrder(nowMs);
@@ -433,6 +454,22 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Follows the changes of a key or prefix: see `CacheWatchers.watch`. */
   watch(filter: KeyFilter, start: WatchStart, budgetBytes: number): WatchResult {
     return this.#watchers.watch(filter, start, budgetBytes);
+  }
+
+  /** For watches: the matching values that are live at `nowMs`. */
+  firstState(filter: KeyFilter, nowMs: number): ValuePages {
+    const table = this.#table;
+    if (table === null) {
+      const found = "key" in filter ? [this.entryOf(filter.key)] : [...this.entries(filter)];
+      const places = found.flatMap((entry) =>
+        entry && !entry.expired(nowMs) ? [entry.offset, 0] : []
+      );
+      return new FirstState(this.#log, null, places);
+    }
+    if ("key" in filter) return new FirstState(this.#log, table, table.places([filter.key], nowMs));
+    // A watch of everything is served faster by one pass than by sorting the keys.
+    const keys = filter.prefix === "" ? null : this.keysWith(filter.prefix, nowMs);
+    return new FirstState(this.#log, table, table.places(keys, nowMs));
   }
 
   /** Reads one page of the changes in [from, until). */
@@ -475,6 +512,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Ends watches and stops compaction. The caller closes the log. */
   async close(): Promise<void> {
     this.setLimit(null);
+    this.#evictor?.fitToDisk(this.#log, Infinity);
     this.#watchers.close();
     this.#account.close();
     await this.projection.compactor.stop();
@@ -484,6 +522,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Applies a committed put. For `CacheWrite`. */
   replace(entry: CacheEntry, value: Uint8Array): void {
     this.projection.compactor.logBytes += entry.bytes;
+    if (entry.version === entry.offset) this.#environment.onPut?.(entry.bytes);
     const keys = this.size;
     this.#index(entry);
     this.#table?.hold(entry, value);
@@ -511,8 +550,27 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /** Re-appends the live puts below `cut`, in log order. For compaction. */
-  copyBelow(cut: number, spend: Spend): Promise<void> {
-    return this.#visitLive(cut, spend, (puts) => this.#copy(puts));
+  async copyBelow(cut: number, spend: Spend): Promise<void> {
+    const pending: Promise<void>[] = [];
+    let pendingBytes = 0;
+    await this.#visitLive(cut, spend, async (puts) => {
+      const copied = this.#copy(puts);
+      // Its failure is reported below, unless a read fails first.
+      copied.catch(() => {});
+      pending.push(copied);
+      const bytes = puts.reduce((sum, { entry }) => sum + entry.bytes, 0);
+      pendingBytes += bytes + COPY_OVERHEAD_BYTES * puts.length;
+      if (pendingBytes < PENDING_COPY_BYTES) return bytes;
+      pendingBytes = 0;
+      await Promise.all(pending.splice(0));
+      return bytes;
+    });
+    await Promise.all(pending);
+  }
+
+  /** Whether a watch has yet to read a value below `cut`. For compaction. */
+  isReadBelow(cut: number): boolean {
+    return this.#watchers.needBelow(cut);
   }
 
   /** The most bytes that `copyBelow` would append now. For compaction. */
@@ -572,8 +630,8 @@ export class CacheLog implements CacheIndex, Compactable {
     return new Map(entries.map((entry) => [entry.offset, entry]));
   }
 
-  /** Re-appends `puts`, or deletes those that have expired, and resolves to their size. */
-  async #copy(puts: readonly LivePut[]): Promise<number> {
+  /** Re-appends `puts`, or deletes those that have expired. */
+  async #copy(puts: readonly LivePut[]): Promise<void> {
     const nowMs = this.#environment.isClockTrusted?.() === false ? 0 : this.#environment.nowMs();
     await Promise.all(puts.map(({ entry, value }) => {
       const { key } = entry;
@@ -585,7 +643,6 @@ export class CacheLog implements CacheIndex, Compactable {
     if (puts.some(({ entry }) => this.isCurrent(entry))) {
       throw new StorageError("busy", `${this.label}: a live record was not copied`);
     }
-    return puts.reduce((bytes, { entry }) => bytes + entry.bytes, 0);
   }
 
   /** Deletes an expired entry. On failure, a later sweep retries. */

@@ -3,15 +3,12 @@
 // watch ends and reports where to resume.
 
 import { StorageError } from "../../storage_error.ts";
-import type { CacheEntry } from "./cache_entry.ts";
 import { ChangedKeys, type KeyFilter } from "./changed_keys.ts";
 
 export type { KeyFilter };
 
 /** Maximum number of changes queued for a slow reader (spec/semantics.md §6.4). */
 const CAPACITY_CHANGES = 1024;
-/** Maximum bytes of current values read per page. */
-const PAGE_BYTES = 1024 * 1024;
 
 /** One change of a key. */
 export interface CacheChange {
@@ -23,19 +20,23 @@ export interface CacheChange {
   readonly expiresAtMs: number;
 }
 
+/** The values with which a watch begins, in offset order. */
+export interface ValuePages {
+  readonly count: number;
+  readonly isDone: boolean;
+  /** The oldest offset that compaction must retain for the reader; `Infinity` for none. */
+  readonly neededFrom: number;
+  /** The next page. @throws {StorageError} `trimmed` if compaction has not waited */
+  next(): Promise<CacheChange[]>;
+}
+
 export interface WatchedCache {
   /** Offset after the newest visible change. */
   readonly frontier: number;
   /** The oldest offset from which all changes can be replayed. */
   readonly base: number;
-  /** A key's live entry at `nowMs`. */
-  find(key: string, nowMs: number): CacheEntry | null;
-  /** A key's entry, expired or not. */
-  entryOf(key: string): CacheEntry | undefined;
-  entries(range: { readonly prefix: string }): IterableIterator<CacheEntry>;
-  /** The live keys with a prefix, at a cost that follows their number; `null` if not available. */
-  keysWith?(prefix: string, nowMs: number): Iterable<string> | null;
-  valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
+  /** The matching values that are live at `nowMs`. */
+  firstState(filter: KeyFilter, nowMs: number): ValuePages;
   /** One page of the changes in [from, until), and the offset of the next page. */
   changes(
     from: number,
@@ -59,7 +60,7 @@ export type WatchResult =
 
 type Past =
   | { readonly kind: "changes"; from: number }
-  | { readonly kind: "values"; readonly entries: readonly CacheEntry[]; at: number };
+  | { readonly kind: "values"; readonly pages: ValuePages };
 
 export class CacheWatchers {
   readonly #cache: WatchedCache;
@@ -78,6 +79,11 @@ export class CacheWatchers {
     return this.#all().length;
   }
 
+  /** Whether a watch has yet to read one of its first values below `offset`. */
+  needBelow(offset: number): boolean {
+    return this.#all().some((watch) => watch.neededFrom < offset);
+  }
+
   /**
    * Starts a watch that delivers the history selected by `start`, then every matching live change.
    * Its queue holds at most `budgetBytes` of keys and values.
@@ -92,7 +98,7 @@ export class CacheWatchers {
     let past: Past | null = null;
     if (start.kind === "from" && !resnapshot) past = { kind: "changes", from: start.offset };
     else if (start.kind !== "live") {
-      past = { kind: "values", entries: this.#current(filter, start.nowMs), at: 0 };
+      past = { kind: "values", pages: cache.firstState(filter, start.nowMs) };
     }
     const watch = new CacheWatch(cache, filter, {
       past,
@@ -154,17 +160,6 @@ export class CacheWatchers {
     if (count === 0) this.#lengths.delete(length);
     else this.#lengths.set(length, count);
   }
-
-  #current(filter: KeyFilter, nowMs: number): CacheEntry[] {
-    const entry = "key" in filter ? this.#cache.find(filter.key, nowMs) : null;
-    if ("key" in filter) return entry === null ? [] : [entry];
-    // A watch of everything is served faster by one pass than by sorting the keys.
-    const keys = filter.prefix === "" ? null : this.#cache.keysWith?.(filter.prefix, nowMs);
-    const found = keys
-      ? [...keys].flatMap((key) => this.#cache.entryOf(key) ?? [])
-      : [...this.#cache.entries(filter)].filter((entry) => !entry.expired(nowMs));
-    return found.sort((one, other) => one.offset - other.offset);
-  }
 }
 
 function offerTo(watches: ReadonlySet<CacheWatch> | undefined, change: CacheChange): void {
@@ -216,7 +211,12 @@ export class CacheWatch {
     this.#past = past;
     this.resumeOffset = frontier;
     this.resnapshot = resnapshot;
-    this.currentValues = past?.kind === "values" ? past.entries.length : 0;
+    this.currentValues = past?.kind === "values" ? past.pages.count : 0;
+  }
+
+  /** The oldest offset that compaction must retain for this watch; `Infinity` for none. */
+  get neededFrom(): number {
+    return this.#past?.kind === "values" ? this.#past.pages.neededFrom : Infinity;
   }
 
   /** Whether there is more history to `fetch` before the live changes. */
@@ -245,7 +245,7 @@ export class CacheWatch {
    */
   get restart(): number | null {
     const past = this.#past;
-    if (past === null) return this.#cache.frontier;
+    if (past === null) return this.#missed ?? this.#cache.frontier;
     return past.kind === "changes" ? past.from : null;
   }
 
@@ -327,7 +327,8 @@ export class CacheWatch {
 
   #lose(from: number): void {
     this.#missed = from;
-    this.close();
+    // A watch stays registered while it reads its first values, so that compaction waits for it.
+    if (this.#past?.kind !== "values") this.close();
     this.onReady?.();
   }
 
@@ -344,38 +345,16 @@ export class CacheWatch {
     return changes.filter(({ key }) => this.matches(key));
   }
 
-  async #values(past: { readonly entries: readonly CacheEntry[]; at: number }) {
-    const page: CacheChange[] = [];
-    for (let bytes = 0; bytes < PAGE_BYTES && past.at < past.entries.length;) {
-      const entry = past.entries[past.at++]!;
-      const change = await this.#valueOf(entry);
-      bytes += bytesOf(change);
-      page.push(change);
-    }
-    if (past.at === past.entries.length) this.#past = null;
+  async #values({ pages }: { readonly pages: ValuePages }): Promise<CacheChange[]> {
+    const page = await pages.next();
+    if (!pages.isDone) return page;
+    this.#past = null;
+    if (this.#missed !== null) this.close();
     return page;
-  }
-
-  async #valueOf(entry: CacheEntry): Promise<CacheChange> {
-    const { key, version } = entry;
-    for (let held = entry;;) {
-      try {
-        const value = await this.#cache.valueOf(held);
-        return { key, value, offset: held.offset, expiresAtMs: held.expiresAtMs };
-      } catch (error) {
-        // If compaction moved this version's record, read it at its new offset. A newer value is
-        // not read here: it arrives as a live change.
-        const moved = this.#cache.entryOf(key);
-        if (moved === undefined || moved.offset === held.offset || moved.version !== version) {
-          throw error;
-        }
-        held = moved;
-      }
-    }
   }
 }
 
 /** Estimated memory use of a queued change, including object overhead. */
-function bytesOf({ key, value }: CacheChange): number {
+export function bytesOf({ key, value }: CacheChange): number {
   return 64 + 2 * key.length + (value?.length ?? 0);
 }

@@ -175,8 +175,8 @@ export class CacheWrite implements Write {
   }
 
   fail(error: StorageError): void {
-    this.#settle();
     const previous = this.#previous;
+    this.#settle();
     if (previous !== null && !previous.#settled) this.#index.staged.set(this.key, previous);
     this.#failed(error);
   }
@@ -184,6 +184,8 @@ export class CacheWrite implements Write {
   #settle(): void {
     const { staged } = this.#index;
     this.#settled = true;
+    // The writes of a key that is never idle would otherwise retain each other.
+    this.#previous = null;
     if (staged.get(this.key) === this) staged.delete(this.key);
   }
 

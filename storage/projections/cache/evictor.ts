@@ -1,7 +1,9 @@
 // Keeps a cache log within its size limit, by writing ordinary deletes (spec/semantics.md §6.2).
 // Rule: only the leader evicts, and never an entry that was written after it was chosen.
 
+import type { SegmentLog } from "../../log/segment_log.ts";
 import { StorageError } from "../../storage_error.ts";
+import { GARBAGE_SHARE } from "../compaction_policy.ts";
 import type { CacheEntries } from "./cache_entries.ts";
 import type { CacheEntry } from "./cache_entry.ts";
 
@@ -48,6 +50,9 @@ export class Evictor {
   #pendingBytes = 0;
   /** How many entries must go because new keys were added while key memory was short. */
   #owed = 0;
+  /** The log's part of the volume's `evictableBytes`, and the live bytes for which it has space. */
+  #offeredBytes = 0;
+  #fittingBytes = Infinity;
 
   constructor(cache: Evicting, entries: CacheEntries) {
     this.#cache = cache;
@@ -57,6 +62,20 @@ export class Evictor {
   /** Notes that a key was added for which key memory has no room. */
   oweKey(): void {
     this.#owed++;
+  }
+
+  /**
+   * Lowers the limit while the disk is short, so that the caches with a limit free what is missing
+   * in equal shares. If all of them could not, none evicts. A log below `floorBytes` frees nothing.
+   */
+  fitToDisk({ volume, payloadBytes }: SegmentLog, floorBytes: number): void {
+    if (volume === undefined) return;
+    const bytes = this.limit !== null && payloadBytes > floorBytes ? payloadBytes : 0;
+    volume.evictableBytes += bytes - this.#offeredBytes;
+    this.#offeredBytes = bytes;
+    const share = volume.missingBytes / volume.evictableBytes;
+    const mustShrink = bytes > 0 && share > 0 && share < 1;
+    this.#fittingBytes = mustShrink ? bytes * (1 - share) / (1 + GARBAGE_SHARE.low) : Infinity;
   }
 
   /** Starts the deletes that bring the cache within its limit. */
@@ -75,7 +94,8 @@ export class Evictor {
 
   #isOver({ maxBytes }: CacheLimit): boolean {
     const { liveBytes } = this.#cache.projection.compactor;
-    return this.#owed > 0 || liveBytes - this.#pendingBytes > maxBytes;
+    return this.#owed > 0 ||
+      liveBytes - this.#pendingBytes > Math.min(maxBytes, this.#fittingBytes);
   }
 
   #evict(entry: CacheEntry): void {
