@@ -530,19 +530,10 @@ export interface HandlerJob<Data = unknown> extends Job<Data> {
    */
   step<Value>(
     name: string,
-    // TypeScript types a function's parameters by the first overload. It cannot merge the last two
-    // signatures, so it uses them only if a required parameter rules out the generic signature.
-    // A parameter with a default thus keeps its own type.
-    run: (() => Value | Promise<Value>) | {
-      <_Unused>(): Value | Promise<Value>;
-      (context: StepContext): Value | Promise<Value>;
-    },
-  ): Promise<Value>;
-  /** Runs a step whose function takes its context. */
-  step<Value>(
-    name: string,
     run: (...context: StepContext[]) => Value | Promise<Value>,
   ): Promise<Value>;
+  /** Runs a step whose function has no parameter, or only optional ones of its own. */
+  step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
   /** Runs a step with attempts, a back-off or a timeout of its own. */
   step<Value>(
     name: string,

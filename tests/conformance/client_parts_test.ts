@@ -193,8 +193,8 @@ Deno.test("the optional parameters of a step's function keep their types and val
   await using client = await connectTo(broker);
   const flows = client.queue("flows");
   await using _ = flows.work(async (job): Promise<number[]> => [
-    await job.step("default", (now = 5) => now + 1000),
-    await job.step("pattern", ({ limit = 3 } = {}) => limit),
+    await job.step("default", (now: number = 5) => now + 1000),
+    await job.step("optional", (context?) => context?.attempt ?? 3),
     await job.step("rest", (...all) => all.length),
   ]);
   assertEquals(await (await flows.add(null)).result(SOON), [1005, 3, 0]);

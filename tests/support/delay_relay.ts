@@ -1,5 +1,5 @@
 // A TCP relay on loopback that delays each direction by half a round trip, and can limit its rate.
-// It keeps the order of bytes, and stops reading from a sender that has too many bytes on their way.
+// It keeps the order of bytes, and stops reading from a sender with too many bytes on their way.
 
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
@@ -12,7 +12,7 @@ class Direction {
   bytesPerMs = Infinity;
   freeMs = 0;
   bytes = 0;
-  /** The longest chain of crossings, each after the one before, that has ended in this direction. */
+  /** The longest chain of crossings, one after another, that has ended in this direction. */
   crossings = 0;
 }
 
