@@ -27,7 +27,8 @@ checkBeforeUpgrade: true
 
 # Limit each server or broker to the memory that it requests, unless its `resources` have a limit.
 # Without a limit, a broker sizes its budgets by the memory of the whole node.
-limitMemory: true
+# null: true for a new installation, while `helm upgrade` keeps what is installed.
+limitMemory: null
 
 # These apply to every pod, including that of the upgrade check.
 imagePullSecrets: []

@@ -229,3 +229,42 @@ testWith("helm", "a server's memory limit is its request, unless the values diff
   assertEquals(await limitWith("server.resources.limits.memory=3Gi"), "3Gi");
   assertEquals(await limitWith("limitMemory=false"), undefined);
 });
+
+testWith("helm", "an upgrade keeps the installed memory limit, or its absence", async () => {
+  // `lookup` needs a cluster, so a copy of the chart reads the installed set from its values.
+  await using folder = await temporaryFolder();
+  await succeed("cp", ["-r", `${CHART}/.`, folder.path]);
+  const file = `${folder.path}/templates/_server.tpl`;
+  const template = await Deno.readTextFile(file);
+  await Deno.writeTextFile(file, template.replace(/lookup .* \}\}/, ".root.Values.installed }}"));
+  const limitAfter = async (memory: string | undefined, ...flags: string[]) => {
+    const resources = { requests: { memory: "2Gi" }, limits: memory && { memory } };
+    const set = { spec: { template: { spec: { containers: [{ name: "server", resources }] } } } };
+    const text = await succeed("helm", [
+      ...["template", "felix", folder.path, "--is-upgrade", ...flags],
+      "--set=server.enabled=true,server.resources.requests.memory=4Gi",
+      `--set-json=installed=${JSON.stringify(set)}`,
+    ]);
+    return /limits:\s+memory: (\w+)/.exec(text)?.[1];
+  };
+  assertEquals(await limitAfter(undefined), undefined);
+  assertEquals(await limitAfter("2Gi"), "4Gi");
+  assertEquals(await limitAfter("6Gi"), "6Gi");
+  assertEquals(await limitAfter(undefined, "--set=limitMemory=true"), "4Gi");
+  assertEquals(await limitAfter("2Gi", "--set=limitMemory=false"), undefined);
+  assertEquals(await limitAfter("6Gi", "--set=server.resources.limits.memory=5Gi"), "5Gi");
+});
+
+testWith("helm", "pods prefer different nodes, whether or not those have zones", async () => {
+  const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
+  const own = `affinity.podAntiAffinity.${preferred}[0].podAffinityTerm.topologyKey=rack`;
+  const sets = (await render("--set", own)).filter(({ kind }) => kind === "StatefulSet");
+  const keysOf = (rules: unknown) => JSON.stringify(rules).match(/(?<="topologyKey":")[^"]+/g);
+  assertEquals(sets.length, 2);
+  for (const set of sets) {
+    const pod: Record<string, unknown> = set.spec.template.spec;
+    assertEquals(keysOf(pod.topologySpreadConstraints), ["kubernetes.io/hostname"]);
+    assertEquals(keysOf(pod.affinity), ["rack", "topology.kubernetes.io/zone"]);
+    assertEquals(JSON.stringify(pod).match(/required|DoNotSchedule/), null);
+  }
+});

@@ -44,18 +44,29 @@ securityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 topologySpreadConstraints:
-  {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
   - maxSkew: 1
-    topologyKey: {{ . }}
+    topologyKey: kubernetes.io/hostname
     whenUnsatisfiable: ScheduleAnyway
     labelSelector:
-      matchLabels: {{- include "felix.labels" $ | nindent 8 }}
-  {{- end }}
-{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" "affinity" }}
+      matchLabels: {{- include "felix.labels" . | nindent 8 }}
+affinity: {{- include "felix.affinity" . | nindent 2 }}
+{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" }}
 {{- with index $.root.Values $name }}
 {{ $name }}: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The values' affinity, and a preference for different zones. As a second spread constraint, that
+     would switch off the first on nodes without a zone label. */}}
+{{- define "felix.affinity" -}}
+{{- $affinity := deepCopy (.root.Values.affinity | default dict) }}
+{{- $apart := $affinity.podAntiAffinity | default dict }}
+{{- $key := "preferredDuringSchedulingIgnoredDuringExecution" }}
+{{- $selector := dict "matchLabels" (include "felix.labels" . | fromYaml) }}
+{{- $term := dict "topologyKey" "topology.kubernetes.io/zone" "labelSelector" $selector }}
+{{- $rules := append (get $apart $key | default list) (dict "weight" 50 "podAffinityTerm" $term) }}
+{{- toYaml (set $affinity "podAntiAffinity" (set $apart $key $rules)) }}
 {{- end }}
 
 {{- define "felix.podMetadata" -}}
@@ -69,12 +80,25 @@ annotations:
 {{- end }}
 
 {{/* Brokers size their budgets by the memory limit. Its default is the request, because a fixed
-     default could lie below a request that the values have raised. */}}
+     default could lie below a request that the values have raised. Unless the values decide, an
+     upgrade keeps what is installed: no limit, one that follows the request, or another. */}}
 {{- define "felix.resources" -}}
 {{- $resources := deepCopy ((index .root.Values .kind).resources | default dict) }}
-{{- $request := ($resources.requests).memory }}
-{{- if and .root.Values.limitMemory $request (ne .kind "controlplane") }}
-{{- $resources = merge $resources (dict "limits" (dict "memory" $request)) }}
+{{- $limit := ($resources.requests).memory }}
+{{- if not (kindIs "invalid" .root.Values.limitMemory) }}
+{{- $limit = and .root.Values.limitMemory $limit }}
+{{- else if .root.Release.IsUpgrade }}
+{{- $name := printf "%s-%s" .root.Release.Name .kind }}
+{{- $set := lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name }}
+{{- $installed := dict }}
+{{- range ((($set.spec).template).spec).containers }}
+{{- if eq .name $.kind }}{{ $installed = .resources | default dict }}{{ end }}
+{{- end }}
+{{- $kept := ($installed.limits).memory | default "" }}
+{{- if ne $kept (($installed.requests).memory | default "none") }}{{ $limit = $kept }}{{ end }}
+{{- end }}
+{{- if and $limit (ne .kind "controlplane") }}
+{{- $resources = merge $resources (dict "limits" (dict "memory" $limit)) }}
 {{- end }}
 {{- toYaml $resources }}
 {{- end }}
