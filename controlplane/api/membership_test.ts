@@ -147,7 +147,7 @@ Deno.test("a machine's permission and its drain apply to all its workers", async
   ]);
 });
 
-Deno.test("a drain outlasts restarts until the broker is activated or deleted", async () => {
+Deno.test("a drain or removal outlasts restarts until an activation or deletion", async () => {
   const { api, manager } = await placedApi([]);
   const restart = async () => {
     await api.ask("POST /v1/nodes/n9/deregister", manager);
@@ -157,17 +157,25 @@ Deno.test("a drain outlasts restarts until the broker is activated or deleted", 
       capacity: { weight: 0 },
     });
     await api.placement.pass();
-    return api.store.state.nodes.get("n9")!.status.lifecycle;
+    const { lifecycle } = api.store.state.nodes.get("n9")!.status;
+    const isLastResort = lifecycle === "live" && api.placement.input().drained?.has("n9");
+    return isLastResort ? "last resort" : lifecycle;
   };
   await restart();
   await api.ask("POST /v1/nodes/n9/drain?incarnation=1", manager);
   assertEquals(await restart(), "live");
   await api.ask("POST /v1/nodes/n9/drain", manager);
+  await api.ask("POST /v1/nodes/n9/evict?dry_run=true", manager);
+  assertEquals(await restart(), "last resort");
+  await api.ask("POST /v1/nodes/n9/evict", manager);
+  assertEquals(await restart(), "draining");
+  await api.ask("POST /v1/nodes/n9/drain", manager);
   assertEquals(await restart(), "draining");
   await api.ask("PATCH /v1/nodes/n9", manager, { lifecycle: "live" });
   assertEquals(await restart(), "live");
   await api.ask("PATCH /v1/nodes/n9", manager, { lifecycle: "draining" });
-  assertEquals(await restart(), "draining");
+  assertEquals(await restart(), "last resort");
+  await api.ask("POST /v1/nodes/n9/evict", manager);
   await api.ask("POST /v1/nodes/n9/deregister", manager);
   await api.ask("DELETE /v1/nodes/n9", manager);
   assertEquals(await restart(), "live");

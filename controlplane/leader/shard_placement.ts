@@ -20,7 +20,7 @@ import type { Node, ShardAssignment } from "../model/records.ts";
 import type { AssignmentWrite } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { supportedFeatures } from "../state/commands/node_commands.ts";
-import { isDrained, MACHINE_ADDED } from "../state/machine_marks.ts";
+import { isBeingRemoved, isDrained, MACHINE_ADDED } from "../state/machine_marks.ts";
 import type { DroppedMove } from "../status/findings.ts";
 import { type Metadata, shardKey } from "../state/metadata.ts";
 import type { WriteOutcome } from "../state/commands/shard_commands.ts";
@@ -165,6 +165,7 @@ export class ShardPlacement {
       nowMillis,
       suspects: heard.suspects(nodes, now),
       impaired: heard.health.impaired(nodes),
+      drained: new Set(nodes.map(({ node_id }) => node_id).filter((id) => isDrained(state, id))),
       disks: heard.health.disks(nodes),
       balancesReplicas: state.features.has(REPLICA_BALANCE_FEATURE) ||
         state.settings.has(MACHINE_ADDED),
@@ -195,7 +196,7 @@ export class ShardPlacement {
     if (!await this.#isLeading()) return;
     const { store } = this.#options;
     await this.#enableFirst();
-    await this.#resumeDrains();
+    await this.#resumeRemovals();
     const { state, reign } = store;
     const changes = changeCountOf(state);
     // Skip planning if the metadata is unchanged. With replication enabled, always plan, because
@@ -220,12 +221,12 @@ export class ShardPlacement {
     }
   }
 
-  /** Drains again the drained brokers that have restarted: a registration makes a broker live. */
-  async #resumeDrains(): Promise<void> {
+  /** Drains again the brokers that are being removed: a registration makes a broker live. */
+  async #resumeRemovals(): Promise<void> {
     const { store } = this.#options;
     for (;;) {
       const node = [...store.state.nodes.values()].find(({ node_id, status }) =>
-        status.lifecycle === "live" && isDrained(store.state, node_id)
+        status.lifecycle === "live" && isBeingRemoved(store.state, node_id)
       );
       if (node === undefined) return;
       await store.write({ op: "set_node_lifecycle", node_id: node.node_id, lifecycle: "draining" });

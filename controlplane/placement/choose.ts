@@ -62,7 +62,7 @@ export function leaderCapacity(
   shard: Shard,
   id: string,
 ): { readonly worker: number; readonly machine: number } {
-  const all = fleet.eligible(shard).filter((broker) => fleet.isHealthy(broker.id));
+  const all = fleet.eligible(shard).filter((broker) => fleet.isFavoured(broker.id));
   const siblings = all.filter(({ machine }) => machine === fleet.machine(id));
   const share = (workers: number) => Math.ceil(shard.owner.shards * workers / (all.length || 1));
   const { worker, machine } = fleet.ownLeads(shard, id);
@@ -74,6 +74,7 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
   const withCapacity = narrowed(
     fleet.eligible(shard).filter(hasCapacity),
     ({ id }) => fleet.isHealthy(id),
+    ({ id }) => !fleet.isLastResort(id),
     ({ id }) => fleet.loads.hasRoom(shard, id),
   );
   if (fleet.hasWorkers) {
@@ -105,6 +106,7 @@ export function chooseNext<T extends { readonly id: string }>(
   const suitable = narrowed(
     others,
     ({ id }) => fleet.broker(id)?.impairment !== "disk",
+    ({ id }) => !fleet.isLastResort(id),
     ({ id }) => !taken.has(fleet.domain(id)),
     ({ id }) => fleet.loads.hasRoom(shard, id),
   );
@@ -144,7 +146,7 @@ export function chooseFollowers(
   return set.slice(1);
 }
 
-/** The best replica to lead: live brokers first, then by highest offset, then by score. */
+/** The best replica to lead: a live one, if possible no last resort; then by offset and score. */
 export function furthest(
   fleet: Fleet,
   shard: Shard,
@@ -153,11 +155,12 @@ export function furthest(
   const ranked = ids.map((id) => ({
     id,
     live: fleet.availability(shard, id) === "live" ? 1 : 0,
+    lastResort: fleet.isLastResort(id) ? 1 : 0,
     offset: lastOffset(shard.report, id),
     score: fleet.score(shard, id),
   }));
   ranked.sort((a, b) =>
-    b.live - a.live || b.offset - a.offset ||
+    b.live - a.live || a.lastResort - b.lastResort || b.offset - a.offset ||
     (a.score < b.score ? 1 : a.score > b.score ? -1 : 0) ||
     (a.id < b.id ? 1 : -1)
   );

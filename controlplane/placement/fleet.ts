@@ -75,6 +75,15 @@ function brokers(input: PlacementInput): Broker[] {
   }).sort((a, b) => compareText(a.id, b.id));
 }
 
+/** The live brokers that were drained. Without a better broker, they all count as ordinary ones. */
+function lastResorts({ drained }: PlacementInput, all: readonly Broker[]): Set<string> {
+  const live = all.filter(({ availability }) => availability === "live");
+  const hasBetter = live.some(({ id, weight, impairment }) =>
+    !drained?.has(id) && weight > 0 && impairment === undefined
+  );
+  return new Set(hasBetter ? live.map(({ id }) => id).filter((id) => drained?.has(id)) : []);
+}
+
 function ownerText({ tenant_id, namespace, stream, kind }: ShardKey): string {
   return `${tenant_id}/${namespace}/${stream}/${kind}`;
 }
@@ -85,6 +94,7 @@ export class Fleet {
   readonly #eligible: readonly Broker[];
   /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
+  readonly #lastResorts: ReadonlySet<string>;
   readonly #bridges: ReadonlySet<string>;
   /** Number of shards each broker will lead, per stream or cache. */
   readonly #ownLeads = new Map<string, Map<string, number>>();
@@ -105,6 +115,7 @@ export class Fleet {
     const all = brokers(input);
     this.#byId = new Map(all.map((broker) => [broker.id, broker]));
     this.#eligible = all.filter((broker) => broker.availability === "live" && broker.weight > 0);
+    this.#lastResorts = lastResorts(input, all);
     this.hasWorkers = new Set(this.#eligible.map(({ machine }) => machine)).size <
       this.#eligible.length;
     this.#bridges = new Set(
@@ -113,7 +124,7 @@ export class Fleet {
     const replicaSet = shards.reduce((sum, { owner }) => sum + owner.factor, 0);
     const places = Math.max(1, this.#eligible.length);
     this.cap = Math.max(1, Math.ceil(replicaSet / places));
-    const leaders = this.#eligible.filter(({ id }) => this.isHealthy(id)).length || places;
+    const leaders = this.#eligible.filter(({ id }) => this.isFavoured(id)).length || places;
     this.leaderShare = Math.max(1, Math.ceil(shards.length / leaders));
     for (const assignment of input.assignments) this.#count(undefined, assignment);
     this.loads = new MachineLoads(input, shards);
@@ -147,6 +158,16 @@ export class Fleet {
   /** Whether a broker's clock and disk allow it to lead. */
   isHealthy(id: string): boolean {
     return this.#byId.get(id)?.impairment === undefined;
+  }
+
+  /** Whether a broker has restarted since its drain, and gets only what no other can take. */
+  isLastResort(id: string): boolean {
+    return this.#lastResorts.has(id);
+  }
+
+  /** Whether a broker takes a share of the load: it is healthy, and not a last resort. */
+  isFavoured(id: string): boolean {
+    return this.isHealthy(id) && !this.isLastResort(id);
   }
 
   /** Whether broker `id` can serve the shard; `draining` if its region is not allowed for it. */

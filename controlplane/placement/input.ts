@@ -117,6 +117,8 @@ export interface PlacementInput {
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
   readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
+  /** Brokers that were drained and not activated. One that is live has restarted since. */
+  readonly drained?: ReadonlySet<string>;
   /** The disk of each broker that has sent a heartbeat; `null` if it does not report its disk. */
   readonly disks?: ReadonlyMap<string, DiskSpace | null>;
   /** Whether followers move from full machines to emptier ones; default false. */

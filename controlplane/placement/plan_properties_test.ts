@@ -36,7 +36,7 @@ const stream = fc.tuple(
 }));
 
 const change = fc.record({
-  what: fc.constantFrom("join", "drain", "kill", "leave", "wait", "create"),
+  what: fc.constantFrom("join", "drain", "restart drained", "kill", "leave", "wait", "create"),
   index: fc.nat(IDS.length - 1),
   broker,
   stream,
@@ -68,7 +68,8 @@ function open(given: History): Cluster {
 function happen(cluster: Cluster, { what, index, broker, stream }: History["changes"][0]): void {
   const id = IDS[index]!;
   const lifecycle = cluster.nodes.get(id)?.status.lifecycle;
-  if (what === "join") return cluster.join(id, broker);
+  if (what === "restart drained") cluster.drained.add(id);
+  if (what === "join" || what === "restart drained") return cluster.join(id, broker);
   if (what === "wait") return cluster.wait(400_000);
   if (what === "create") {
     cluster.streams = [...cluster.streams, streamOf(`s${cluster.streams.length}`, stream)];

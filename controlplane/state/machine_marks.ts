@@ -1,12 +1,15 @@
-// What placement remembers about machines across their restarts: which are drained, and whether one
-// was added (spec/controlplane.md §7.4, §9.12). Both are rows of the settings table, which members
-// of earlier releases store too, so that a cluster can still return to such a release.
+// What placement remembers about machines across their restarts: which are drained or being
+// removed, and whether one was added (spec/controlplane.md §7.4, §9.12). All are rows of the
+// settings table, which members of earlier releases store too, so that a cluster can still return
+// to such a release.
 
 import { machineOf } from "@felix/service";
 import type { SettingCommand } from "./command.ts";
 import type { Metadata } from "./metadata.ts";
 
 const DRAINED = "drained_node.";
+/** The value of a drain's row once the broker is being removed. 0.7.0 reads it as any drain. */
+const REMOVAL = 2;
 
 /** The row that records that a machine has joined a cluster that had shards. */
 export const MACHINE_ADDED = "machine_added";
@@ -19,6 +22,16 @@ export function drainMark(id: string, isDrained: boolean): SettingCommand {
 /** Whether an operator has drained broker `id` or its machine, and not activated it since. */
 export function isDrained({ settings }: Metadata, id: string): boolean {
   return settings.has(`${DRAINED}${id}`) || settings.has(`${DRAINED}${machineOf(id)}`);
+}
+
+/** The command that records that the drained broker `id` is being removed. */
+export function removalMark(id: string): SettingCommand {
+  return { op: "set_cluster_setting", name: `${DRAINED}${id}`, value: REMOVAL };
+}
+
+/** Whether broker `id` or its machine is being removed, so that it must get no shard again. */
+export function isBeingRemoved({ settings }: Metadata, id: string): boolean {
+  return [id, machineOf(id)].some((each) => settings.get(`${DRAINED}${each}`) === REMOVAL);
 }
 
 /** Whether the settings row `name` is one of these, which mean nothing in another cluster. */

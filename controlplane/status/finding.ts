@@ -33,6 +33,7 @@ export const SEVERITIES = {
   restore_unfinished: "warning",
   few_machines: "notice",
   few_replicas: "notice",
+  broker_last_resort: "notice",
   move_dropped: "notice",
   disk_mostly_used: "notice",
   job_memory_low: "notice",

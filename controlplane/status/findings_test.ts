@@ -152,6 +152,14 @@ Deno.test("mixed versions and disagreeing broker clocks are reported", () => {
   assertEquals(codes({ health }), ["clocks_disagree"]);
 });
 
+Deno.test("a broker that has restarted since its drain is only a notice", () => {
+  const { cluster, found, far } = healthy();
+  cluster.drained.add(far);
+  assertEquals(found().map(({ code, severity, command }) => [code, severity, command]), [
+    ["broker_last_resort", "notice", `felix node activate ${far}`],
+  ]);
+});
+
 Deno.test("lost brokers are reported, and a stuck shard comes with its remedy", () => {
   const { cluster, found, codes, near, far } = healthy();
   cluster.set("draining", [far]);

@@ -49,7 +49,7 @@ export function* memberFindings(group: Group | null): Generator<Observation> {
 
 /** Findings about the brokers; `health` holds their last health reports, by id. */
 export function* brokerFindings(
-  { nodes, nowMillis, policy, paused }: PlacementInput,
+  { nodes, nowMillis, policy, paused, drained }: PlacementInput,
   health: ReadonlyMap<string, NodeHealth | undefined>,
 ): Generator<Observation> {
   // Report a silent broker before its registration expires, but tolerate one lost heartbeat.
@@ -65,8 +65,11 @@ export function* brokerFindings(
     const host = hostOf(spec.client_addr ?? spec.advertise_addr);
     const name = `${node_id} on ${host}`;
     const found = isUp(node)
-      ? ofRunning(node, name, health.get(node_id) ?? {}, nowMillis, paused)
+      ? [...ofRunning(node, name, health.get(node_id) ?? {}, nowMillis, paused)]
       : [ofStopped(node, name, runningMachines.has(machineOf(node_id)))];
+    if (isUp(node) && node.status.lifecycle === "live" && drained?.has(node_id)) {
+      found.push(ofLastResort(node, name));
+    }
     for (const finding of found) {
       const key = `${machineOf(node_id)} ${finding.code}`;
       if (!reported.has(key)) yield { ...finding, node_id, host };
@@ -108,6 +111,16 @@ function ofStopped({ node_id, status }: Node, name: string, isMachineUp: boolean
     problem,
     advice: "read its log and start it; if it is permanently gone, remove it",
     command: `felix cluster remove ${machineOf(node_id)}`,
+  };
+}
+
+/** Only a notice, because scripts that restart machines wait until the status has no warning. */
+function ofLastResort({ node_id }: Node, name: string): Observation {
+  return {
+    code: "broker_last_resort",
+    problem: `${name} has restarted since its drain, and gets only what no other broker can take`,
+    advice: "to use it fully again",
+    command: `felix node activate ${machineOf(node_id)}`,
   };
 }
 

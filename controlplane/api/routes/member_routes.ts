@@ -5,6 +5,7 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { ShardKeyBody } from "../../model/feed_schemas.ts";
+import { isBeingRemoved, isDrained, removalMark } from "../../state/machine_marks.ts";
 import { removedMembers } from "../../state/removed_members.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { found } from "../errors.ts";
@@ -58,6 +59,9 @@ export function addMemberRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   }, async ({ path: { node }, query }) => {
     await store.barrier();
     found(store.state.nodes.get(node), `node ${node}`);
-    return await operators.evict({ node, isDryRun: query.dry_run === "true" });
+    const isDryRun = query.dry_run === "true";
+    const beginsRemoval = isDrained(store.state, node) && !isBeingRemoved(store.state, node);
+    if (beginsRemoval && !isDryRun) await store.write(removalMark(node));
+    return await operators.evict({ node, isDryRun });
   });
 }

@@ -9,7 +9,7 @@ import type { Node } from "../../model/records.ts";
 import { CommandRefused } from "../../state/command_refused.ts";
 import { isServing } from "../../state/commands/node_commands.ts";
 import { bridgesOf } from "../../state/commands/setting_commands.ts";
-import { drainMark, isDrained } from "../../state/machine_marks.ts";
+import { drainMark, isBeingRemoved, isDrained } from "../../state/machine_marks.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found } from "../errors.ts";
 import { overCluster, overNode, overWorkerOrCluster } from "../guards.ts";
@@ -92,6 +92,12 @@ async function switchWorkers(
   );
 }
 
+/** Makes a drain outlast restarts. A removal stays one. */
+async function recordDrain({ store }: ApiContext, id: string): Promise<void> {
+  await store.barrier();
+  if (!isBeingRemoved(store.state, id)) await store.write(drainMark(id, true));
+}
+
 /** Lets a serving broker and its machine's workers stay live from now on. */
 async function forgetDrain({ store }: ApiContext, id: string): Promise<void> {
   await store.barrier();
@@ -140,7 +146,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     const life = lifecycle === undefined ? {} : { lifecycle };
     const node = await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
     await switchWorkers(context, node_id, lifecycle);
-    if (lifecycle === "draining") await store.write(drainMark(node_id, true));
+    if (lifecycle === "draining") await recordDrain(context, node_id);
     return node;
   });
   route(`DELETE ${ONE}`, {
@@ -165,7 +171,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
         const node = await store.write({ op: "set_node_lifecycle", node_id, lifecycle, ...query });
         await switchWorkers(context, node_id, lifecycle);
         const outlastsRestart = lifecycle === "draining" && query.incarnation === undefined;
-        if (outlastsRestart) await store.write(drainMark(node_id, true));
+        if (outlastsRestart) await recordDrain(context, node_id);
         return node as Node;
       },
     );

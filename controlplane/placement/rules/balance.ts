@@ -23,14 +23,14 @@ export function isOverShare({ fleet }: Pass, id: string): boolean {
 /** Whether a broker can lead one more shard without exceeding its share. */
 export function isUnderShare({ fleet }: Pass, id: string): boolean {
   const broker = fleet.broker(id);
-  return broker !== undefined && broker.weight > 0 && fleet.isHealthy(id) &&
+  return broker !== undefined && broker.weight > 0 && fleet.isFavoured(id) &&
     planned(broker) < fleet.leaderShare;
 }
 
 /** Whether a worker, or its machine, leads more than its share of one stream or cache. */
 export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boolean {
   if (!fleet.hasWorkers || shard.owner.shards === 1) return false;
-  if (fleet.broker(id)?.weight === 0 || !fleet.isHealthy(id)) return false;
+  if (fleet.broker(id)?.weight === 0 || !fleet.isFavoured(id)) return false;
   const { worker, machine } = leaderCapacity(fleet, shard, id);
   return worker < 0 || machine < 0;
 }
@@ -46,7 +46,7 @@ export function improvesBalance(pass: Pass, shard: Shard, from: string, to: stri
   if (!fleet.hasWorkers) {
     return isEvener && fleet.ownLeads(shard, from).worker > fleet.ownLeads(shard, to).worker;
   }
-  if (fleet.broker(to)?.weight === 0 || !fleet.isHealthy(to)) return false;
+  if (fleet.broker(to)?.weight === 0 || !fleet.isFavoured(to)) return false;
   const source = leaderCapacity(fleet, shard, from);
   const capacity = leaderCapacity(fleet, shard, to);
   if (capacity.worker <= 0) return false;

@@ -39,7 +39,8 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
   return input.nowMillis - since_millis >= waitMs;
 }
 
-function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[] {
+/** The brokers with capacity whose machines have no replica of the shard. */
+export function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[] {
   return pass.fleet.eligible(shard).filter((broker) =>
     hasCapacity(broker) && !pass.fleet.onMachineOf(broker.id, [current.leader, ...current.replicas])
   );
@@ -56,7 +57,7 @@ function findBetterZone(
   if (fleet.spread(set) === set.length) return null;
   const taken = new Set(set.map((id) => fleet.domain(id)));
   const apart = candidates.filter(({ id, domain }) =>
-    !taken.has(domain) && fleet.loads.hasRoom(shard, id)
+    !taken.has(domain) && !fleet.isLastResort(id) && fleet.loads.hasRoom(shard, id)
   );
   const newcomer = chooseNext(fleet, shard, set, apart);
   const crowded = current.replicas.filter((id) =>
@@ -80,7 +81,8 @@ function findChange(
   const lost = replicas.find((id) => isLost(pass, shard, id));
   const isShort = replicas.length < shard.owner.factor - 1;
   const isCrowded = fleet.spread([leader, ...replicas]) <= replicas.length;
-  if (!isShort && draining === undefined && lost === undefined && !isCrowded) return null;
+  const lastResort = replicas.find((id) => fleet.isLastResort(id));
+  if (!isShort && !isCrowded && (draining ?? lost ?? lastResort) === undefined) return null;
 
   const free = newcomers(pass, shard, current);
   const sound = free.filter(({ id }) => !isHalted(shard, id));
@@ -109,6 +111,11 @@ function findChange(
     const canReturn = fleet.availability(shard, lost) === "live" &&
       canDrop(pass, shard, current, lost);
     return canReturn ? { newcomer: lost, reason: "restore" } : null;
+  }
+  if (lastResort !== undefined) {
+    const newcomer = siblingFor(pass, shard, current, lastResort)?.id ??
+      pick(sound.filter(({ id }) => fleet.isFavoured(id)), lastResort);
+    if (newcomer !== undefined) return { newcomer, replacing: lastResort, reason: "replace" };
   }
   return findBetterZone(pass, shard, current, sound);
 }

@@ -12,7 +12,7 @@ import type { Shard } from "../shard.ts";
 
 /**
  * The replica to drop when a move adds a new one: the replica on the new one's machine, else a
- * departing leader, else a lost or draining one, else the least useful.
+ * departing leader, else a lost or draining one, else a last resort, else the least useful.
  */
 function leavingMember(
   { fleet }: Pass,
@@ -26,7 +26,7 @@ function leavingMember(
   const isLive = (id: string) => fleet.availability(shard, id) === "live" && !isHalted(shard, id);
   if (!isLive(current.leader)) return current.leader;
   const lost = old.find((id) => fleet.availability(shard, id) !== "draining" && !isLive(id)) ??
-    old.find((id) => !isLive(id));
+    old.find((id) => !isLive(id)) ?? old.find((id) => fleet.isLastResort(id));
   if (lost !== undefined) return lost;
   const ranked = old.map((id) => ({
     id,

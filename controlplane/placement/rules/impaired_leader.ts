@@ -1,6 +1,6 @@
-// Hands a durable shard over when its leader's disk is full or its clock is wrong
-// (spec/controlplane.md §9.6). Only a healthy broker takes it, so if all disks are full, shards
-// stay in place and serve reads.
+// Hands a durable shard over when its leader's disk is full, its clock is wrong or it is a last
+// resort (spec/controlplane.md §9.6). Only a better broker takes it, so if all disks are full,
+// shards stay in place and serve reads.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";
@@ -18,10 +18,12 @@ export function planImpairedLeader(
 ): Decision | null {
   const { fleet, input } = pass;
   const { leader, replicas } = current;
-  if (fleet.isHealthy(leader) || input.paused || input.movesLeaders === false) return null;
+  if (fleet.isFavoured(leader) || input.paused || input.movesLeaders === false) return null;
   const report = currentReport(input, shard);
+  const isBetter = (id: string): boolean =>
+    fleet.isHealthy(leader) ? fleet.isFavoured(id) : fleet.isHealthy(id);
   const followers = replicas.filter((id) =>
-    fleet.availability(shard, id) === "live" && fleet.isHealthy(id) && !isHalted(shard, id) &&
+    fleet.availability(shard, id) === "live" && isBetter(id) && !isHalted(shard, id) &&
     !isSuspected(input, id, leader) && isNear(report, id, input.policy.fenceMaxLagRecords)
   );
   const successor = furthest(fleet, shard, followers);

@@ -4,7 +4,8 @@
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { improvesBalance, isOverShare, queueMove } from "./balance.ts";
-import { chooseFollowers, hasCapacity, preferred } from "../choose.ts";
+import { newcomers } from "./change_set.ts";
+import { chooseFollowers, chooseLeader, hasCapacity, preferred } from "../choose.ts";
 import { assign, type Decision, revise, WAITING, waiting } from "../decision.ts";
 import { placeFirst } from "./first_placement.ts";
 import { type Pass, startOrWait } from "../pass.ts";
@@ -21,6 +22,15 @@ export function handOver(
   const live = old.filter((id) => id !== leader && fleet.availability(shard, id) === "live");
   const followers = chooseFollowers(fleet, shard, leader, shard.owner.factor - 1, live);
   return assign(shard.key, current.generation, leader, followers);
+}
+
+/** Moves the shard off a last resort, if a better broker can lead it. */
+function planRelief(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
+  const { fleet, input } = pass;
+  if (input.paused || !fleet.isLastResort(current.leader)) return null;
+  const leader = chooseLeader(fleet, shard);
+  if (leader === undefined || !fleet.isFavoured(leader.id)) return null;
+  return { action: "place", assignment: handOver(pass, shard, current, leader.id) };
 }
 
 function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
@@ -46,7 +56,12 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
 function planFollowers(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
   const { fleet, input } = pass;
   const wanted = shard.owner.factor - 1;
-  const live = current.replicas.filter((id) => fleet.availability(shard, id) === "live");
+  const relieved = current.replicas.find((id) =>
+    fleet.isLastResort(id) && newcomers(pass, shard, current).some((it) => fleet.isFavoured(it.id))
+  );
+  const live = current.replicas.filter((id) =>
+    id !== relieved && fleet.availability(shard, id) === "live"
+  );
   if (input.paused || (live.length === wanted && current.replicas.length === wanted)) return null;
   const followers = chooseFollowers(fleet, shard, current.leader, wanted, live);
   const isSame = followers.length === current.replicas.length &&
@@ -62,7 +77,8 @@ export function planInMemory(
 ): Decision | null {
   const availability = pass.fleet.availability(shard, current.leader);
   if (availability === "live") {
-    return planBalance(pass, shard, current) ?? planFollowers(pass, shard, current);
+    return planRelief(pass, shard, current) ?? planBalance(pass, shard, current) ??
+      planFollowers(pass, shard, current);
   }
   if (availability !== "draining") return placeFirst(pass, shard);
   if (pass.input.paused) return waiting(WAITING.paused);

@@ -50,7 +50,7 @@ function mayTake(pass: Pass, { shard, current, replacing }: Follower, broker: Br
   const { fleet, input } = pass;
   const { id } = broker;
   const set = [current.leader, ...current.replicas];
-  return fleet.availability(shard, id) === "live" && hasCapacity(broker) && fleet.isHealthy(id) &&
+  return fleet.availability(shard, id) === "live" && hasCapacity(broker) && fleet.isFavoured(id) &&
     fleet.loads.hasRoom(shard, id) && !fleet.onMachineOf(id, set) &&
     fleet.spread([id, ...without(set, replacing)]) >= fleet.spread(set) &&
     mayReceive(pass, shard, current, id) && !isSuspected(input, id, current.leader);

@@ -46,6 +46,14 @@ function spreadUnder(pass: Pass, shard: Shard, current: ShardAssignment, leader:
   return pass.fleet.spread([leader, ...followersUnder(pass, shard, current, leader)]);
 }
 
+/** Whether any other leader is better than the present one. */
+function mustLeave({ fleet }: Pass, shard: Shard, { leader, replicas }: ShardAssignment): boolean {
+  // Job timers need a correct clock. If the leader's clock is wrong and it has no follower to take
+  // over, move the shard away as if the leader's broker were draining.
+  const isStuck = fleet.broker(leader)?.impairment === "clock" && replicas.length === 0;
+  return isStuck || fleet.availability(shard, leader) !== "live";
+}
+
 function chooseDestination(
   pass: Pass,
   shard: Shard,
@@ -61,7 +69,10 @@ function chooseDestination(
     fleet.availability(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
   );
   const isBalance = reason === "balance";
-  const helps = (id: string) => !isBalance || improvesBalance(pass, shard, current.leader, id);
+  const helps = (id: string): boolean => {
+    if (isBalance) return improvesBalance(pass, shard, current.leader, id);
+    return mustLeave(pass, shard, current) || fleet.isFavoured(id);
+  };
   const inSync = replicaSet.filter((id) =>
     report?.caught_up.includes(id) && isUnderShare(pass, id) && helps(id)
   );
@@ -85,6 +96,7 @@ function chooseDestination(
     .filter(helps)
     .map((id) => ({
       id,
+      lastResort: fleet.isLastResort(id) ? 1 : 0,
       spread: spreadUnder(pass, shard, current, id),
       room: current.replicas.includes(id) || fleet.loads.hasRoom(shard, id) ? 1 : 0,
       share: isUnderShare(pass, id) ? 1 : 0,
@@ -93,12 +105,12 @@ function chooseDestination(
     }))
     .filter(({ spread }) => spread >= least)
     .sort((a, b) =>
-      b.spread - a.spread || b.room - a.room || b.share - a.share || a.ownLeads - b.ownLeads ||
-      (a.score < b.score ? 1 : -1)
+      a.lastResort - b.lastResort || b.spread - a.spread || b.room - a.room || b.share - a.share ||
+      a.ownLeads - b.ownLeads || (a.score < b.score ? 1 : -1)
     )[0]?.id;
 }
 
-/** Moves a shard off a leader that is draining or leads more than its share. */
+/** Moves a shard off a leader that is draining, is a last resort or leads more than its share. */
 export function planLeaderMove(
   pass: Pass,
   shard: Shard,
@@ -106,21 +118,19 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, input } = pass;
   const { leader } = current;
-  // Job timers need a correct clock. If the leader's clock is wrong and it has no follower to take
-  // over, move the shard away as if the leader's broker were draining.
-  const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
-  const reason = fleet.availability(shard, leader) === "live" && !isStuck ? "balance" : "drain";
+  const mayStay = !mustLeave(pass, shard, current);
+  const reason = mayStay && !fleet.isLastResort(leader) ? "balance" : "drain";
   const isBalance = reason === "balance";
   if (isBalance && !isOverShare(pass, leader) && !leadsTooMuchOf(pass, shard, leader)) return null;
   // A leader with followers may still be recovering; only its report proves it has the records.
   const report = currentReport(input, shard);
   if (report === undefined && current.replicas.length > 0) {
-    return isBalance ? null : waiting(WAITING.noReport);
+    return mayStay ? null : waiting(WAITING.noReport);
   }
   const destination = chooseDestination(pass, shard, current, report, reason);
-  if (destination === undefined) return isBalance ? null : waiting(WAITING.noDestination);
+  if (destination === undefined) return mayStay ? null : waiting(WAITING.noDestination);
   if (!current.replicas.includes(destination) && !isSettled(shard)) {
-    return isBalance ? null : waiting(WAITING.settling);
+    return mayStay ? null : waiting(WAITING.settling);
   }
   const decision = startOrWait(pass, beginMove(pass, shard, current, destination, reason));
   if (decision.assignment === undefined) queueMove(pass, leader, destination);

@@ -21,10 +21,11 @@ export function siblingFor(
 ): Broker | undefined {
   const { fleet, input } = pass;
   const machine = fleet.machine(follower);
+  const mayStay = fleet.availability(shard, follower) === "live";
   return fleet.eligible(shard).filter((broker) =>
     broker.machine === machine && broker.id !== follower && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
-    !isSuspected(input, broker.id, current.leader)
+    !isSuspected(input, broker.id, current.leader) && !(mayStay && fleet.isLastResort(broker.id))
   ).sort((a, b) => a.roles - b.roles)[0];
 }
 

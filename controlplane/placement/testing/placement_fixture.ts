@@ -58,6 +58,7 @@ export class Cluster {
   suspects: Record<string, string[]> = {};
   streams: Stream[] = [];
   caches: Cache[] = [];
+  readonly drained = new Set<string>();
   readonly nodes = new Map<string, Node>();
   readonly assignments = new Map<string, ShardAssignment>();
   readonly reports = new Map<string, ReplicaReport>();
@@ -122,6 +123,7 @@ export class Cluster {
       policy: this.policy,
       paused: this.paused,
       nowMillis: this.nowMillis,
+      drained: this.drained,
       suspects: this.suspects,
     };
   }
