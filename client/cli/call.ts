@@ -123,8 +123,13 @@ export class Call {
    */
   confirm(question: string): void {
     if (this.flags.has("yes")) return;
-    if (!this.host.isInputTerminal || this.json) usageError(`${question} Confirm with --yes`);
+    if (!this.canAsk) usageError(`${question} Confirm with --yes`);
     if (this.host.confirm(visible(question))) return;
     throw new FelixError("declined", { message: "nothing was changed", operation: "confirm" });
+  }
+
+  /** Whether an operator is there to answer a question. */
+  get canAsk(): boolean {
+    return this.host.isInputTerminal && !this.json;
   }
 }

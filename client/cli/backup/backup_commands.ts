@@ -27,7 +27,7 @@ import { prune } from "./prune.ts";
 import type { Pruned } from "./prune.ts";
 import { Restore } from "./restore.ts";
 import type { Selected } from "./restore_fit.ts";
-import { entryLabel, listed, planRestore } from "./restore_plan.ts";
+import { confirmPlan, entryLabel, listed, planRestore } from "./restore_plan.ts";
 import type { Plan } from "./restore_plan.ts";
 import { missingAfter } from "./restore_report.ts";
 import type { Missing } from "./restore_report.ts";
@@ -272,12 +272,13 @@ async function restore(call: Call, world: World): Promise<void> {
     readsAll: isDryRun,
   });
   for (const note of plan.notes) progress.note(note);
+  if (plan.warning !== null) progress.note(`Warning: ${plan.warning}`);
   const run = new Restore(site, folder, manifest, progress);
   await run.check(plan);
   if (isDryRun) {
     return printPlan(call, manifest, plan, await missingAfter(folder, manifest, plan.steps));
   }
-  if (plan.question !== null) call.confirm(plan.question);
+  confirmPlan(call, plan);
   for (const { target } of plan.steps.filter(({ isDone }) => isDone)) {
     progress.note(
       `${labelOf(target)} was restored from this backup earlier, and is left as it is; ` +
@@ -291,13 +292,14 @@ async function restore(call: Call, world: World): Promise<void> {
     throw plan.steps[0].problem;
   }
   const restored = plan.steps.filter(({ problem }) => !problem).map((s) => labelOf(s.target));
+  const warning = plan.warning === null ? {} : { warning: plan.warning };
   const what = !isWhole
     ? `${visible(labelOf(selected[0]!.target))} from `
     : missing.length > 0
     ? "part of "
     : "";
   call.print(
-    { backup: manifest.number, restored, missing, sent_bytes: progress.bytes },
+    { backup: manifest.number, restored, missing, sent_bytes: progress.bytes, ...warning },
     `Restored ${what}${describe(manifest)}; sent ${progress.summary}.\n${missingLines(missing)}`,
   );
   refuseMissing("the restore lacks", missing);

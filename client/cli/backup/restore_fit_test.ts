@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { BackupFolder } from "./folder.ts";
 import { type Entry, type Manifest, type Resource, shardId } from "./manifest.ts";
-import { planRestore } from "./restore_plan.ts";
+import { confirmPlan, planRestore } from "./restore_plan.ts";
 import type { Site } from "./site.ts";
 
 const DAY = 86_400;
@@ -51,16 +51,26 @@ Deno.test("a topic that is restored alone says that its groups' offsets are not"
   assertEquals((await plan(ORDERS, "orders-old", [GROUPS])).notes, []);
 });
 
-Deno.test("a restore asks before it adds a tenant that has no credentials", async () => {
+Deno.test("a tenant without credentials is a warning, and only a terminal is asked", async () => {
   const tenant: Entry = { type: "tenant", tenant_id: "t1" };
-  const questionOf = async (entries: Entry[], present: Entry[]) => {
+  const planOf = async (entries: Entry[], present: Entry[]) => {
     const metadata = { entries: present, streams: [], caches: [] };
     const site = { controlPlane: {}, metadata: () => Promise.resolve(metadata) } as unknown as Site;
     const manifest = { metadata: { ...metadata, entries } } as unknown as Manifest;
     const request = { selected: [], entries, isWhole: true, readsAll: false };
-    return (await planRestore(site, {} as BackupFolder, manifest, request)).question;
+    return await planRestore(site, {} as BackupFolder, manifest, request);
   };
-  assertMatch(await questionOf([tenant], []) ?? "", /cluster init --tenant t1/);
-  assertEquals(await questionOf([tenant], [tenant]), null);
-  assertEquals(await questionOf([tenant, { ...tenant, type: "credential" }], []), null);
+  const lockedOut = await planOf([tenant], []);
+  assertMatch(lockedOut.warning ?? "", /cluster init --tenant t1/);
+  assertEquals((await planOf([tenant], [tenant])).warning, null);
+  assertEquals((await planOf([tenant, { ...tenant, type: "credential" }], [])).warning, null);
+
+  const asked = (canAsk: boolean, question = lockedOut.question): string[] => {
+    const all: string[] = [];
+    confirmPlan({ canAsk, confirm: (text) => all.push(text) }, { ...lockedOut, question });
+    return all;
+  };
+  assertEquals(asked(true), ["Restore it as it is?"]);
+  assertEquals(asked(false), []);
+  assertEquals(asked(false, "Restore the rest?"), ["Restore the rest?"]);
 });

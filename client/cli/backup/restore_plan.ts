@@ -3,6 +3,7 @@
 
 import { createHash } from "node:crypto";
 import { FelixError } from "../../errors/felix_error.ts";
+import type { Call } from "../call.ts";
 import type { BackupFolder } from "./folder.ts";
 import {
   damaged,
@@ -35,6 +36,8 @@ export interface Plan {
   readonly entries: readonly Entry[];
   /** What the operator has to confirm first, if anything. */
   readonly question: string | null;
+  /** A risk that an operator at a terminal has to confirm. It does not stop a script. */
+  readonly warning: string | null;
   readonly notes: readonly string[];
 }
 
@@ -102,7 +105,7 @@ export async function planRestore(
   for (const step of steps.filter(({ isDone, problem }) => !isDone && problem === null)) {
     notes.push(...notesOn(step, manifest, isWhole, nowMs));
   }
-  if (isAlone) return { steps, entries: [], question: null, notes };
+  if (isAlone) return { steps, entries: [], question: null, warning: null, notes };
 
   const present = new Set(metadata.entries.map(entryLabel));
   const lacking = entries.filter((entry) =>
@@ -126,12 +129,17 @@ export async function planRestore(
     : hasEnded && added.length > 0
     ? `This backup was restored here before. Bring back ${listed(added)}?`
     : null;
-  const questions = [lockedOutQuestion(manifest, lacking), question].filter((it) => it !== null);
-  return { steps, entries: lacking, question: questions.join(" ") || null, notes };
+  return { steps, entries: lacking, question, warning: lockedOutWarning(manifest, lacking), notes };
 }
 
-/** Asks before adding a tenant from a backup that, like a standalone broker's, has no logins. */
-function lockedOutQuestion({ metadata }: Manifest, lacking: readonly Entry[]): string | null {
+/** Asks the operator what the plan leaves to them. Throws as `Call.confirm` does. */
+export function confirmPlan(call: Pick<Call, "canAsk" | "confirm">, plan: Plan): void {
+  if (plan.warning !== null && call.canAsk) call.confirm("Restore it as it is?");
+  if (plan.question !== null) call.confirm(plan.question);
+}
+
+/** Warns of a new tenant from a backup that, like a standalone broker's, has no logins. */
+function lockedOutWarning({ metadata }: Manifest, lacking: readonly Entry[]): string | null {
   const tenant = lacking.find(({ type }) => type === "tenant")?.tenant_id;
   const hasLogins = metadata.entries.some(({ type }) =>
     ["credential", "issuer", "policy"].includes(type)
@@ -140,7 +148,7 @@ function lockedOutQuestion({ metadata }: Manifest, lacking: readonly Entry[]): s
   return `Neither the cluster nor the backup has a credential for the tenant ${tenant}, so ` +
     `no client could use it. Create the cluster with felix cluster init --tenant ${tenant}, ` +
     `or restore each ${tenant}/NAMESPACE/NAME into your own tenant with ` +
-    "--as TENANT/NAMESPACE/NAME. Restore it as it is?";
+    "--as TENANT/NAMESPACE/NAME.";
 }
 
 /**
