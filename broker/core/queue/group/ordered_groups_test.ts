@@ -269,3 +269,23 @@ groupTest("a record that waits for its predecessor cannot be settled", 0, async 
   await world.group().ack({ offset: 0, attempts: 1 });
   assertEquals(await world.poll(3), "1#1");
 });
+
+groupTest("a scan under replaced filters skips no record", 0, async (world) => {
+  await join(world, { subjects: ["a"] });
+  await publish(world, ["b", "b", "a"]);
+  // After a restart the scan has to read the log, and that read is held up.
+  await world.restart();
+  const read = world.log.read.bind(world.log);
+  const reading = Promise.withResolvers<void>();
+  const replaced = Promise.withResolvers<void>();
+  world.log.read = async (...args) => {
+    reading.resolve();
+    await replaced.promise;
+    return read(...args);
+  };
+  const polled = world.poll(3);
+  await reading.promise;
+  await world.groups.configs.update(world.group(), { subjects: ["b"] });
+  replaced.resolve();
+  assertEquals(await polled, "0#1 1#1");
+});
