@@ -14,4 +14,6 @@ export interface Mutant {
    * cluster simulation, the argument of `--scenario`.
    */
   readonly profile: string | null;
+  /** A seed that has detected it, which is tried before all others; default 1. */
+  readonly seed?: number;
 }

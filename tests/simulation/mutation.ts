@@ -1,5 +1,5 @@
 // Removes each safeguard in turn from a copy of the sources, and checks that the simulation or a
-// scenario fails.
+// scenario fails. Rule: a mutant is killed only by a check that passes without it, not by a crash.
 
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
@@ -31,31 +31,49 @@ const SEEDS = 2000;
 /** Seeds per cluster scenario. With a single seed, any timing change could let a mutant survive. */
 const SCENARIO_SEEDS = 3;
 
-/**
- * Whether the mutated sources in `folder` fail the scenario tests or, if `profile` is set, a
- * simulation with that profile.
- */
-async function isNoticed(
-  subject: Subject,
-  profile: string | null,
-  folder: string,
-  seeds = SEEDS,
-): Promise<boolean> {
-  const selection = subject === "cluster"
-    ? ["--fail-fast", "--seeds", `${SCENARIO_SEEDS}`, "--scenario"]
-    : ["--seeds", `${seeds}`, "--profile"];
-  const args = profile === null
-    ? ["test", "--no-check", "--allow-read", PLACES[subject].scenarios]
-    : ["run", "--no-check", "--allow-read", "--allow-env", "tests/simulation/main.ts"]
-      .concat(subject, selection, profile);
-  const command = new Deno.Command(Deno.execPath(), { args, cwd: folder, stderr: "null" });
-  const { success, stdout } = await command.output();
-  if (subject !== "cluster" || success) return !success;
-  const output = new TextDecoder().decode(stdout);
-  if (!output.includes("FAILED") || output.includes("SyntaxError")) {
-    throw new Error(`the scenario "${profile}" did not run: ${output}`);
-  }
-  return true;
+/** How a seed, a cluster scenario and a test report a failure: the seed, if any, and the reason. */
+const FAILURE = /^(?:seed (\d+): |FAILED (\d+): .*\n +|.* => .*\nerror: )(.*)/m;
+/** Reasons which show that the mutated code is broken, and not that a guarantee was violated. */
+const CRASH =
+  /\b(?:Syntax|Reference|Type|Range)Error\b|NotCapable|Module not found|ran out of time/;
+
+interface Failure {
+  readonly seed: number;
+  readonly reason: string;
+}
+
+/** The failed check in the output of a failed run. Throws if the run has only crashed. */
+export function failureIn(output: string): Failure {
+  const [, seed, scenarioSeed, reason] = FAILURE.exec(output) ?? [];
+  if (reason === undefined || CRASH.test(reason)) throw new Error(`no check failed:\n${output}`);
+  return { seed: Number(seed ?? scenarioSeed ?? 1), reason };
+}
+
+/** Deno's arguments for `count` seeds with `profile`, or without one for the scenario tests. */
+function argumentsOf(subject: Subject, profile: string | null, seed: number, count = 1): string[] {
+  const flags = ["--no-check", "--allow-read"];
+  if (profile === null) return ["test", ...flags, "--fail-fast", PLACES[subject].scenarios];
+  const selection = subject === "cluster" ? ["--fail-fast", "--scenario"] : ["--profile"];
+  return ["run", ...flags, "--allow-env", "tests/simulation/main.ts", subject]
+    .concat(`--seed=${seed}`, `--seeds=${count}`, selection, profile);
+}
+
+/** Runs Deno in `cwd`; resolves to `null` if every check passes. */
+async function failureOf(args: string[], cwd: string): Promise<Failure | null> {
+  const command = new Deno.Command(Deno.execPath(), { args, cwd, env: { NO_COLOR: "1" } });
+  const { success, stdout, stderr } = await command.output();
+  const utf8 = new TextDecoder();
+  return success ? null : failureIn(utf8.decode(stdout) + utf8.decode(stderr));
+}
+
+/** Tries a mutant's own seed, and then all others. */
+async function detect(subject: Subject, mutant: Mutant, folder: string): Promise<Failure | null> {
+  using _change = change(subject, mutant, folder);
+  const { profile, seed = 1 } = mutant;
+  const failure = await failureOf(argumentsOf(subject, profile, seed), folder);
+  if (failure !== null || profile === null) return failure;
+  const count = subject === "cluster" ? SCENARIO_SEEDS : SEEDS;
+  return await failureOf(argumentsOf(subject, profile, 1, count), folder);
 }
 
 async function copy(from: string, to: string): Promise<void> {
@@ -92,25 +110,33 @@ function change(subject: Subject, mutant: Mutant, folder: string): Disposable {
 export async function tryMutants(
   subject: Subject,
   print: (line: string) => void,
+  mutants: readonly Mutant[] = PLACES[subject].mutants,
 ): Promise<boolean> {
-  const { mutants } = PLACES[subject];
-  const controls = subject === "cluster"
-    ? [mutants.map(({ profile }) => profile).join("|")]
-    : [null, "power"];
   // One copy for all mutants, so that Deno transpiles each unchanged file once.
   const folder = await Deno.makeTempDir({ prefix: "felix-mutant-" });
   try {
     await prepare(folder);
-    for (const profile of controls) {
-      if (!await isNoticed(subject, profile, folder, 10)) continue;
-      throw new Error(`${profile ?? "a scenario"} fails without any mutation`);
-    }
+    const passedControls = new Set<string>();
     let survivors = 0;
     for (const mutant of mutants) {
-      using _change = change(subject, mutant, folder);
-      const noticed = await isNoticed(subject, mutant.profile, folder);
-      if (!noticed) survivors++;
-      print(`${noticed ? "killed  " : "SURVIVED"}  ${mutant.name}`);
+      const failure = await detect(subject, mutant, folder).catch((cause) => {
+        throw new Error(`the mutant "${mutant.name}" does not run`, { cause });
+      });
+      if (failure === null) {
+        survivors++;
+        print(`SURVIVED  ${mutant.name}`);
+        continue;
+      }
+      const control = argumentsOf(subject, mutant.profile, failure.seed);
+      const command = `deno ${control.join(" ")}`;
+      if (!passedControls.has(command) && await failureOf(control, folder) !== null) {
+        throw new Error(`${command} fails without any mutation`);
+      }
+      passedControls.add(command);
+      print(`killed    ${mutant.name}\n          ${failure.reason}`);
+      if (failure.seed !== (mutant.seed ?? 1)) {
+        print(`          To save the search, give it \`seed: ${failure.seed}\`.`);
+      }
     }
     print(`${survivors} of ${mutants.length} mutants survived`);
     return survivors === 0;

@@ -24,6 +24,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "id === self ? log.durable",
     to: "id === self ? log.last",
     profile: "disk",
+    seed: 2,
   },
   {
     name: "entries of older terms are committed by counting replicas",
@@ -31,6 +32,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "index > state.commit && log.termAt(index) === term",
     to: "index > state.commit",
     profile: "short leads",
+    seed: 227,
   },
   {
     name: "a follower adopts the leader's commit index beyond its verified entries",
@@ -38,6 +40,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "Math.min(commit, verified)",
     to: "Math.min(commit, log.last)",
     profile: "snapshots",
+    seed: 2,
   },
   {
     name: "a follower acknowledges entries that it has not matched with the leader",
@@ -45,6 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "Math.max(verified, log.before.index)",
     to: "log.last",
     profile: "snapshots",
+    seed: 208,
   },
   {
     name: "an append that ends before the follower's last entry truncates its log",
@@ -61,6 +65,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "read.index === null || read.round > confirmed",
     to: "read.index === null",
     profile: "partition",
+    seed: 2,
   },
   {
     name: "a read is confirmed by a heartbeat round that began before the read",
@@ -75,6 +80,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "|| !knowsCommit(state)) return",
     to: ") return",
     profile: "crash",
+    seed: 4,
   },
   {
     name: "a repeated command is applied again",
@@ -88,7 +94,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: "core/membership.ts",
     from: `if (log.configurationIndex > commit) return "change_in_progress";`,
     to: "",
-    profile: "membership",
+    profile: null,
   },
   {
     name: "a new leader changes the membership before it commits in its term",
@@ -103,6 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "while (this.configurationIndex >= index) this.#memberships.pop();",
     to: "",
     profile: "membership",
+    seed: 36,
   },
   {
     name: "learners count towards the quorum",
@@ -166,6 +173,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "this.clockMs = Math.max(this.clockMs, nowMs);",
     to: "this.clockMs = nowMs;",
     profile: "crash",
+    seed: 2,
   },
   {
     name: "a vote is granted despite recent contact with a leader",
@@ -208,5 +216,6 @@ export const MUTANTS: readonly Mutant[] = [
     from: `outbox.save({ kind: "truncate", from: index, term });`,
     to: "outbox; term;",
     profile: "disk",
+    seed: 2,
   },
 ];

@@ -10,6 +10,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "neededOf(voters.length + 1)",
     to: "neededOf(1)",
     profile: "partition",
+    seed: 7,
   },
   {
     name: "a new leader keeps its own log, however short",
@@ -17,6 +18,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "furthest(logs)",
     to: "own",
     profile: "power",
+    seed: 2,
   },
   {
     name: "the longest log wins an election, regardless of its generation",
@@ -24,6 +26,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "newest > others || (newest === others && one.end > other.end)",
     to: "newest >= 0 && others >= 0 && one.end > other.end",
     profile: "rivals",
+    seed: 29,
   },
   {
     name: "records of older generations are committed by counting replicas",
@@ -38,6 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "return Math.floor(voters / 2) + 1;",
     to: "return Math.max(1, Math.floor(voters / 2));",
     profile: "power",
+    seed: 301,
   },
   {
     name: "a follower does not compare records of older generations with the leader's",
@@ -45,6 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "newest < generation && compared < tail && first > compared",
     to: "compared < 0 && first > compared",
     profile: "rivals",
+    seed: 29,
   },
   {
     name: "a follower labels all records of a batch with the newest generation",
@@ -59,6 +64,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "log.isSynced ? log.durable : log.tail",
     to: "log.tail",
     profile: "flicker",
+    seed: 84,
   },
   {
     name: "a leader reuses its generation after a power loss",
@@ -66,6 +72,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "const led = accepted > 0 || leader !== null ? accepted : -1;",
     to: "const led = -1;",
     profile: "flicker",
+    seed: 65,
   },
   {
     name: "a leader does not step down when it sees a newer generation",
@@ -94,6 +101,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "hold(isQuorum && followers.length > 0)",
     to: "hold(isQuorum && followers.length > 99)",
     profile: "retention",
+    seed: 1323,
   },
   {
     name: "a leader confirms its leadership without a majority",
@@ -101,6 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "promises: majorityOf(voters.length + 1), logs: 0",
     to: "promises: majorityOf(voters.length - 2), logs: 0",
     profile: "partition",
+    seed: 36,
   },
   {
     name: "a follower keeps unverified records below the leader's start offset",
@@ -108,5 +117,6 @@ export const MUTANTS: readonly Mutant[] = [
     from: "base <= log.tail && isKnown",
     to: "base <= log.tail",
     profile: "retention",
+    seed: 94,
   },
 ];
