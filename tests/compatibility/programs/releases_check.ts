@@ -3,13 +3,16 @@
 // client and with today's, and type-checks them. Rule: exactly the tests in `differences.ts` fail.
 
 import { assert, assertEquals } from "@std/assert";
+import { readdirSync } from "node:fs";
 import { environmentFolder } from "../../interop/venv.ts";
 import { run } from "../../support/install.ts";
+import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { DIFFERENCES } from "./differences.ts";
 import { installClient, unpack } from "./released_client.ts";
+import { isRepeat } from "./repeats.ts";
 
 const ROOT = REPOSITORY_ROOT.pathname;
 const HANDLERS = "tests/simulation/cluster/scenarios/programs_test.ts";
@@ -39,10 +42,21 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await installClient(release, `${tree}/release`, users);
 }
 
-/** Runs the tests at `paths`; returns their output, and the names of those that fail. */
-async function failuresOf(tree: string, paths: readonly string[]) {
+/** The test files at or below `paths`, without those that only repeat one of today's. */
+function filesToRun(tree: string, paths: readonly string[]): string[] {
+  const all = readdirSync(`${tree}/tests`, { recursive: true }).map((file) => `tests/${file}`)
+    .filter((file) => file.endsWith("_test.ts") && paths.some((path) => file.startsWith(path)));
+  assert(all.length > 0, `the release has no tests in ${paths}`);
+  const files = all.filter((file) => !isRepeat(file, tree, ROOT)).sort();
+  print(`${files.length} of ${all.length} files run; the others are the same as today's`);
+  return files;
+}
+
+/** Runs the test files; returns their output, and the names of the tests that fail. */
+async function failuresOf(tree: string, files: readonly string[]) {
+  if (files.length === 0) return { names: [], errors: "" };
   const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["test", "--no-check", "-A", "--unstable-net", "--parallel", ...paths],
+    args: ["test", "--no-check", "-A", "--unstable-net", "--parallel", ...files],
     cwd: tree,
     env: { NO_COLOR: "1", FELIX_INTEROP_VENV: environmentFolder() },
   }).output();
@@ -76,7 +90,7 @@ for (const release of released.trim().split("\n").slice(-2)) {
     };
     const testSuite = (suite: string, paths: readonly string[]): void =>
       test(suite, async (tree) => {
-        const { names, errors } = await failuresOf(tree, paths);
+        const { names, errors } = await failuresOf(tree, filesToRun(tree, paths));
         const expected = DIFFERENCES
           .filter((each) => each.release === release && (each.suite ?? "conformance") === suite)
           .filter((each) => !(each.isInClient && hasOwnClient))
