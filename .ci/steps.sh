@@ -1,7 +1,7 @@
 # The steps of `.ci/run`, one in each row: step NAME RUN LANE TOOLS COMMAND...
 # RUN is `gate`, `full` for what `--full` adds, or `named` for a step that runs only by its name.
-# The lanes run at the same time, and the steps of a lane in this order. TOOLS lists the programs of
-# `tools.sh` that the step needs, or is `-`. Every test file belongs to a step.
+# The lanes run side by side, except `quiet`, and their steps in this order. TOOLS has the programs
+# of `tools.sh` that the step needs, or is `-`. Every test file belongs to a step.
 
 # Conformance files that start no broker, and those that do not depend on TEST_TRANSPORT.
 codec=(tests/conformance/{frames,wire_fuzz,wire_vectors}_test.ts)
@@ -10,21 +10,18 @@ fixed_transport=(tests/conformance/{cipher_suites,development,readme_io,skipped_
 third_party=(tests/interop/{bullmq,socket_io,{nats_subjects,redis_cache,schemathesis}_test.ts})
 # The folders with steps of their own. `slow` and `clusters` run the rest of the slow tier.
 own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simulation,support})
+# `crashes` runs these with every fault, so `scenarios` need not run their sample.
+crash_tests=(tests/simulation/{storage,raft/journal_test.ts})
 
 step check gate main - deno task check
 step quick gate main - deno task test
 step conformance gate main python deno task test --slow tests/conformance "${codec[@]/#/--ignore=}"
 step readme gate main npm deno task test-readme
-step conformance-tcp full main - env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
-  "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
 step slow full main python deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
 step installed full main npm,postgres deno task test-installed
 step releases full main npm,python,nats-server,redis-server deno task test-releases
 step recipes full main npm deno task test-recipes
 step medusa full main npm,postgres,redis-server deno task test-medusa
-step openapi full main python,go deno task test-openapi
-step kafka-oracle full main javac,mvn deno task compare-kafka
-step bench full main python,nats-server,redis-server,postgres deno task bench --smoke
 step windows named main npm,wine deno task test-windows
 
 # Clusters of real processes depend on timing, so their steps share a lane.
@@ -34,14 +31,21 @@ step formats gate clusters - deno task test tests/formats
 step published-client gate clusters python \
   deno task test tests/interop "${third_party[@]/#/--ignore=}"
 step compatibility gate clusters - deno task test --slow tests/compatibility
-step clusters full clusters python \
-  deno task test --slow --clusters=only "${own_steps[@]/#/--ignore=}"
 step browser full clusters python,chromium,nginx deno task test tests/browser
 step deploy full clusters npm,helm,promtool deno task test tests/deploy
-step interop full clusters npm,python,nats-server,redis-server deno task test "${third_party[@]}"
-step upgrade full clusters python deno task test-upgrade
 step locks full clusters go deno task test-locks
 step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres deno task test-kafka
+step openapi full clusters python,go deno task test-openapi
+step kafka-oracle full clusters javac,mvn deno task compare-kafka
+step bench full clusters python,nats-server,redis-server,postgres deno task bench --smoke
+
+# These miss their deadlines beside a busy lane, so they start when the two lanes above have ended.
+step conformance-tcp full quiet - env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
+  "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
+step clusters full quiet python \
+  deno task test --slow --clusters=only "${own_steps[@]/#/--ignore=}"
+step interop full quiet npm,python,nats-server,redis-server deno task test "${third_party[@]}"
+step upgrade full quiet python deno task test-upgrade
 
 # The simulations run in virtual time, so they take whatever CPU the other lanes leave idle.
 step sim-raft gate idle - deno task sim --seeds 10
@@ -50,11 +54,11 @@ step sim-cluster gate idle - deno task sim cluster --seeds 2 --jobs 1
 step sim-backup gate idle - deno task sim-backup --seeds 20
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
 step mutants-apply gate idle - deno task test tests/simulation/mutation_test.ts
-step scenarios full idle - deno task test tests/simulation
+step scenarios full idle - deno task test tests/simulation "${crash_tests[@]/#/--ignore=}"
 step crashes full idle - deno task sim --crashes
-step raft-seeds full idle - deno task sim --seeds 100
-step replication-seeds full idle - deno task sim replication --seeds 100
-step cluster-seeds full idle - deno task sim cluster --seeds 5 --jobs 1
+step raft-seeds full idle - deno task sim --seed 11 --seeds 90
+step replication-seeds full idle - deno task sim replication --seed 11 --seeds 90
+step cluster-seeds full idle - deno task sim cluster --seed 3 --seeds 3 --jobs 1
 step backup-seeds full idle - deno task sim-backup
 step cluster-mutants full idle - deno task sim cluster --mutants
 step raft-mutants full idle - deno task sim --mutants

@@ -7,7 +7,7 @@
 import { parseArgs } from "node:util";
 import { simulateMany } from "./many_seeds.ts";
 import { tryMutants } from "./mutation.ts";
-import { SUBJECTS } from "./subjects.ts";
+import { CRASH_TESTS, SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
 
 if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
@@ -46,14 +46,10 @@ if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
   Deno.exit(2);
 }
 if (values.crashes) {
-  const here = (path: string) => `${import.meta.dirname}/${path}`;
-  // Skip these files: FELIX_EVERY_CRASH does not affect them, and `deno task test --all` already
-  // runs them.
-  const unaffected = ["storage/damage_test.ts", "storage/failing_disk_test.ts"].map(here);
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: ["test", "--parallel", "--no-check", "--allow-read", "--allow-env", "--allow-sys"]
-      .concat(`--ignore=${unaffected}`, here("storage"), here("raft/journal_test.ts"))
-      .concat(here("../../broker/core/queue/disk_faults_slow_test.ts")),
+      .concat(CRASH_TESTS),
+    cwd: new URL("../../", import.meta.url),
     env: { FELIX_EVERY_CRASH: "1" },
   }).spawn().status;
   Deno.exit(code);

@@ -13,3 +13,10 @@ export const SUBJECTS = {
 } as const;
 
 export type Subject = keyof typeof SUBJECTS;
+
+/** The tests that `--crashes` runs in full. Any other run of them tries a sample of the faults. */
+export const CRASH_TESTS: readonly string[] = [
+  "tests/simulation/storage",
+  "tests/simulation/raft/journal_test.ts",
+  "broker/core/queue/disk_faults_slow_test.ts",
+];

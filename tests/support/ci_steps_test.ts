@@ -5,6 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import { succeed } from "../deploy/program.ts";
+import { CRASH_TESTS } from "../simulation/subjects.ts";
 import { REPOSITORY_ROOT, type RepositoryFile, repositoryFiles } from "./repository.ts";
 import { select } from "./selection.ts";
 import { resolveRelative } from "./source/import_circles.ts";
@@ -25,6 +26,7 @@ const textOf = (path: string) => FILES.find((file) => file.path === path)!.text;
 /** The files that a step starts, and runs whole. */
 function entriesOf({ task, args }: Step, files: readonly RepositoryFile[]): readonly string[] {
   if (args.includes("--filter")) return [];
+  if (args.includes("--crashes")) return select(CRASH_TESTS, files).files;
   if (task === "test") {
     const selection = select(args, files);
     return selection.files.filter((path) =>
@@ -78,7 +80,7 @@ Deno.test("every task that tests, simulates or compares belongs to a step", () =
 Deno.test("every step has its own name, and a known run, lane and tools", () => {
   assertEquals(new Set(STEPS.map(({ name }) => name)).size, STEPS.length);
   for (const { run, lane, tools } of STEPS) {
-    assertMatch(`${run} ${lane}`, /^(?:gate|full|named) (?:main|clusters|idle)$/);
+    assertMatch(`${run} ${lane}`, /^(?:gate|full|named) (?:main|clusters|quiet|idle)$/);
     assertEquals(tools.filter((tool) => !textOf(".ci/tools.sh").includes(`fetch_${tool}()`)), []);
   }
 });
@@ -91,12 +93,15 @@ Deno.test("tests/README.md lists existing steps for every package", () => {
   assertEquals(config.workspace.filter((path) => !section.includes(`\`${path.slice(2)}/\``)), []);
 });
 
-Deno.test("the script runs the chosen steps, and counts each kind of failure", async () => {
-  const script = `
+/** Enters a temporary project that has the script, and no steps yet. */
+const PROJECT = `
     cd "$(mktemp -d)" && trap 'rm -r "$PWD"' EXIT
     mkdir .ci && cp "$0/.ci/run" .ci
     echo 'provide_deno() { :; }; provide() { false; }' >.ci/tools.sh
-    echo '{}' >deno.json
+    echo '{}' >deno.json`;
+
+Deno.test("the script runs the chosen steps, and counts each kind of failure", async () => {
+  const script = `${PROJECT}
     echo 'step tests gate main - echo "ok | 3 passed (2 steps) | 0 failed"
       step seeds gate idle - true
       step broken full clusters - false
@@ -115,4 +120,43 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
   for (const [args, expected] of cases) {
     assertMatch(await succeed("bash", ["-c", script, ROOT, ...args]), expected);
   }
+});
+
+Deno.test("only --resume skips steps, and only those that passed on the same files", async () => {
+  const script = `${PROJECT}
+    echo 'step good gate main - echo "ok | 3 passed | 0 failed"
+      step flaky gate main - test -e .git/mended
+      step tool named main missing true' >.ci/steps.sh
+    commit() { git add . && git -c user.name=a -c user.email=a@example.com commit -qm a; }
+    run() { .ci/run "$@" | grep -oP '^== \\K(good|flaky|tool)$|^\\d+ passed' | xargs; }
+    git init -q && commit
+    run
+    touch .git/mended && run --resume
+    run --resume --full
+    rm .git/mended && run
+    run --resume
+    touch changed && run --resume
+    commit && run --resume
+    run tool && run --resume tool`;
+  assertEquals((await succeed("bash", ["-c", script, ROOT])).trim().split("\n"), [
+    "good flaky 3 passed",
+    "flaky 4 passed",
+    "4 passed",
+    "good flaky 3 passed",
+    "flaky 3 passed",
+    "good flaky 3 passed",
+    "good flaky 3 passed",
+    "tool 1 passed",
+    "tool 1 passed",
+  ]);
+});
+
+Deno.test("the quiet lane waits for the busy lanes, but not for the idle one", async () => {
+  const script = `${PROJECT}
+    echo 'step a gate main - sh -c "sleep 0.2; touch a"
+      step b gate clusters - sh -c "sleep 0.4; touch b"
+      step c gate quiet - sh -c "rm a b && touch c"
+      step d gate idle - timeout 60 sh -c "until test -e c; do sleep 0.1; done"' >.ci/steps.sh
+    .ci/run`;
+  assertMatch(await succeed("bash", ["-c", script, ROOT]), /^4 passed, 0 failed$/m);
 });
