@@ -24,6 +24,7 @@ export const WAITING = {
   nodeSlot: "move slot on node",
   disabled: "moves not enabled",
   noDestination: "no destination",
+  noSpace: "no disk has space",
   halted: "destination halted",
   paused: "paused",
   noReport: "leader has not reported",

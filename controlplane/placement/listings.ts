@@ -8,6 +8,7 @@ import type { PlacementInput } from "./input.ts";
 import { bytesOf } from "./machine_loads.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
 import { remedyFor } from "./remedy.ts";
+import { awaitsSpace } from "./rules/change_set.ts";
 import { nextReplacement } from "./rules/replica_balance.ts";
 import type { Shard } from "./shard.ts";
 import { atOnce } from "./slices.ts";
@@ -46,6 +47,8 @@ export interface ReplicationItem extends ShardKey {
   readonly restoring?: string;
   /** The fleet feature that must be enabled before more replicas are created. */
   readonly awaits_feature?: string;
+  /** A missing replica would fill every disk that could take it. */
+  readonly awaits_space?: true;
   /** What an operator can do about a shard that waits for brokers that are gone. */
   readonly remedy?: string;
   /** The size of the leader's replica, rounded up to whole MiB. */
@@ -124,6 +127,8 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const halted = replicaSet.filter((id) => isHalted(shard, id)).sort()
     .map((node_id) => ({ node_id, ...report!.halted[node_id]! }));
   const rate = writeRateOf(pass.input, shard);
+  const lacksSpace = current < desired && joining === undefined && assignment !== undefined &&
+    awaitsSpace(pass, shard, assignment);
   const isRestoring = joining !== undefined && assignment !== undefined &&
     !isRelocating(assignment);
   return {
@@ -137,6 +142,7 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
     ...(halted.length === 0 ? {} : { halted }),
     ...(isRestoring ? { restoring: joining } : {}),
     ...(owner.durable && owner.awaits !== undefined ? { awaits_feature: owner.awaits } : {}),
+    ...(lacksSpace ? { awaits_space: true as const } : {}),
     ...(remedy === undefined ? {} : { remedy }),
     ...(report?.leader_bytes === undefined ? {} : { bytes: report.leader_bytes }),
     ...(rate === undefined ? {} : { records_per_second: rate }),

@@ -23,6 +23,9 @@ export interface MachineLoad {
   /** The size of its disk; the mean of the other disks if that is unknown. */
   readonly capacityBytes: number;
   bytes: number;
+  replicas: number;
+  /** The part of `bytes` in replicated shards that the machine leads, or is about to lead. */
+  ledBytes: number;
   /** The part of `bytes` that may not be on the disk yet. */
   incomingBytes: number;
 }
@@ -60,7 +63,7 @@ export class MachineLoads {
     const disk = this.#disks.get(machine);
     const capacityBytes = disk?.bytes ?? this.#meanDiskBytes;
     const load = this.#loads.get(machine) ??
-      { machine, disk, capacityBytes, bytes: 0, incomingBytes: 0 };
+      { machine, disk, capacityBytes, bytes: 0, replicas: 0, ledBytes: 0, incomingBytes: 0 };
     this.#loads.set(id, load).set(machine, load);
     return load;
   }
@@ -71,6 +74,14 @@ export class MachineLoads {
     if (disk === undefined || !shard.owner.durable) return true;
     const leftBytes = disk.free_bytes - incomingBytes - bytesOf(shard);
     return leftBytes >= Math.max(2 * disk.reserve_bytes, disk.bytes / 10);
+  }
+
+  /** Whether a replica of `shard` would leave the disk of broker `id` no space to take writes. */
+  wouldFill(shard: Shard, id: string): boolean {
+    const { disk, incomingBytes } = this.of(id);
+    if (disk === undefined) return false;
+    const leftBytes = disk.free_bytes - incomingBytes - bytesOf(shard);
+    return leftBytes < disk.reserve_bytes + Math.min(bytesOf(shard), disk.bytes / 20);
   }
 
   /** Updates the loads when `after` replaces the shard's assignment. */
@@ -87,7 +98,13 @@ export class MachineLoads {
     const bytes = sign * bytesOf(shard);
     const staying = [assignment.leader, ...assignment.replicas]
       .filter((id) => id !== assignment.replacing);
-    for (const load of new Set(staying.map((id) => this.of(id)))) load.bytes += bytes;
+    for (const load of new Set(staying.map((id) => this.of(id)))) {
+      load.bytes += bytes;
+      if (shard.owner.durable) load.replicas += sign;
+    }
+    if (shard.owner.factor > 1) {
+      this.of(assignment.successor ?? assignment.leader).ledBytes += bytes;
+    }
   }
 
   /** A copy that ends in this pass stays counted, because the disk's report may be older. */

@@ -71,7 +71,9 @@ export function* shardFindings(
   yield* about(served.filter(isShort), (names) => ({
     code: "replicas_missing",
     problem: `shards with too few replicas: ${names}`,
-    advice: "start the missing brokers, or wait for the rebuild on others; to list the shards",
+    advice: served.some(({ awaits_space }) => awaits_space)
+      ? "no other disk has space, so start the missing brokers or add a machine; to list the shards"
+      : "start the missing brokers, or wait for the rebuild on others; to list the shards",
     command: LACKING,
   }));
   const isFragile = (shard: ReplicationItem) =>

@@ -65,6 +65,7 @@ const ReplicasBody = ShardKeyBody.extend({
     generation: Count,
     since_millis: Count,
   })).readonly().optional(),
+  awaits_space: z.literal(true).optional(),
   restoring: z.string().optional(),
   awaits_feature: z.string().optional(),
   remedy: z.string().optional(),

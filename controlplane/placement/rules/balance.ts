@@ -11,6 +11,8 @@ import type { Shard } from "../shard.ts";
 
 /** A shard of at most this part of a machine's share hardly affects the balance of bytes. */
 const LIGHT_SHARE = 0.01;
+/** A machine may always lead this part of its disk. */
+const LED_SHARE = 1 / 2;
 
 const planned = ({ leads, queued }: Broker): number => leads + queued;
 
@@ -25,6 +27,22 @@ export function isUnderShare({ fleet }: Pass, id: string): boolean {
   const broker = fleet.broker(id);
   return broker !== undefined && broker.weight > 0 && fleet.isFavoured(id) &&
     planned(broker) < fleet.leaderShare;
+}
+
+/**
+ * Whether a machine would lead more than suits its disk, with `moreBytes`. Only followers are moved
+ * by size, so an even share of the leaders could fill a small disk.
+ */
+export function leadsTooManyBytes(
+  { fleet }: Pass,
+  shard: Shard,
+  id: string,
+  moreBytes = 0,
+): boolean {
+  const load = fleet.loads.of(id);
+  if (!fleet.balancesReplicas || load.disk === undefined || shard.owner.factor === 1) return false;
+  const bytes = load.ledBytes + moreBytes;
+  return bytes > LED_SHARE * load.capacityBytes && bytes > fleet.shareBytes(load);
 }
 
 /** Whether a worker, or its machine, leads more than its share of one stream or cache. */
@@ -42,6 +60,12 @@ export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boole
  */
 export function improvesBalance(pass: Pass, shard: Shard, from: string, to: string): boolean {
   const { fleet } = pass;
+  if (shard.owner.durable && fleet.machine(from) !== fleet.machine(to)) {
+    if (leadsTooManyBytes(pass, shard, to, bytesOf(shard))) return false;
+    if (leadsTooManyBytes(pass, shard, from)) {
+      return fleet.broker(to)?.weight !== 0 && fleet.isFavoured(to);
+    }
+  }
   const isEvener = isOverShare(pass, from) && isUnderShare(pass, to);
   if (!fleet.hasWorkers) {
     return isEvener && fleet.ownLeads(shard, from).worker > fleet.ownLeads(shard, to).worker;

@@ -70,6 +70,14 @@ function findBetterZone(
   return { newcomer: newcomer.id, replacing, reason: "replace" };
 }
 
+function hasMajority({ fleet }: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const voters = members(current);
+  const usable = voters.filter((id) =>
+    fleet.availability(shard, id) !== "gone" && !isHalted(shard, id)
+  );
+  return 2 * usable.length > voters.length;
+}
+
 function findChange(
   pass: Pass,
   shard: Shard,
@@ -88,9 +96,14 @@ function findChange(
   const sound = free.filter(({ id }) => !isHalted(shard, id));
   const pick = (candidates: readonly Broker[], leaving?: string) =>
     chooseNext(fleet, shard, [leader, ...replicas].filter((id) => id !== leaving), candidates)?.id;
+  // While a majority survives, a missing replica does less harm than a full disk.
+  const mayWait = hasMajority(pass, shard, current);
+  const fits = ({ id }: Broker) => !mayWait || !fleet.loads.wouldFill(shard, id);
+  const fitting = sound.filter(fits);
+  const noSpace = fitting.length < sound.length ? waiting(WAITING.noSpace) : null;
   if (isShort) {
     const returning = free.filter(({ id }) => mayReceive(pass, shard, current, id));
-    const newcomer = pick(sound) ?? pick(returning);
+    const newcomer = pick(fitting) ?? pick(returning.filter((each) => !sound.includes(each)));
     if (newcomer !== undefined) return { newcomer, reason: "restore" };
   }
   // Replace a departing replica with another worker on its machine if possible, so that the shard
@@ -105,19 +118,19 @@ function findChange(
     return { newcomer, replacing: draining, reason: "replace" };
   }
   if (lost !== undefined) {
-    const newcomer = pick(sound, lost);
+    const newcomer = pick(fitting, lost);
     if (newcomer !== undefined) return { newcomer, replacing: lost, reason: "restore" };
     // No other broker is available, so rebuild the replica in place if its broker is live.
     const canReturn = fleet.availability(shard, lost) === "live" &&
       canDrop(pass, shard, current, lost);
-    return canReturn ? { newcomer: lost, reason: "restore" } : null;
+    return canReturn ? { newcomer: lost, reason: "restore" } : noSpace;
   }
   if (lastResort !== undefined) {
     const newcomer = siblingFor(pass, shard, current, lastResort)?.id ??
       pick(sound.filter(({ id }) => fleet.isFavoured(id)), lastResort);
     if (newcomer !== undefined) return { newcomer, replacing: lastResort, reason: "replace" };
   }
-  return findBetterZone(pass, shard, current, sound);
+  return (isShort ? noSpace : null) ?? findBetterZone(pass, shard, current, sound);
 }
 
 /**
@@ -199,6 +212,11 @@ export function planSetChange(
 /** Whether the shard lacks a replica that placement could restore now. */
 export function awaitsRepair(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   return findChange(pass, shard, current)?.reason === "restore";
+}
+
+/** Whether the shard lacks a replica for which no disk has space. */
+export function awaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  return shard.owner.durable && findChange(pass, shard, current)?.reason === WAITING.noSpace;
 }
 
 /** Starts copying the shard to a new follower. */

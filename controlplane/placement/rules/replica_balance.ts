@@ -17,6 +17,8 @@ import { beginSetChange } from "./change_set.ts";
 
 /** Two machines are balanced if their fills differ by at most this part of the greater. */
 const TOLERANCE = 0.15;
+/** Fills that differ by less than this are noise, as retention causes it. */
+const MIN_GAP = 0.01;
 /** A move may reverse the gap between two machines, if at most half of the gap remains. */
 const MAX_SHIFT = 1.5;
 /** Followers stay if all of them together would close less than this part of the gap. */
@@ -82,6 +84,15 @@ function chooseReplacement(
   return possible.find(({ shard }) => bytesOf(shard) <= wantedBytes) ?? possible.at(-1);
 }
 
+/** Whether a move is worth its copy. A small gap counts only if the numbers of replicas agree. */
+function isEmptier(destination: MachineLoad, source: MachineLoad): boolean {
+  const gap = fillOf(source) - fillOf(destination);
+  if (gap <= TOLERANCE * fillOf(source)) return false;
+  const evensCounts = (destination.replicas + 0.5) / destination.capacityBytes <
+    (source.replicas - 0.5) / source.capacityBytes;
+  return gap >= MIN_GAP || evensCounts;
+}
+
 /** The next move for balance among `shards`: from the fullest machine that has one. */
 export function* nextReplacement(
   pass: Pass,
@@ -94,8 +105,8 @@ export function* nextReplacement(
   if (!input.balancesReplicas || !areDisksKnown) return undefined;
   const machines = [...fleet.storing.keys()].sort((a, b) => fillOf(a) - fillOf(b));
   for (const source of machines.toReversed()) {
-    const emptier = machines.filter((each) => fillOf(each) < (1 - TOLERANCE) * fillOf(source));
-    if (emptier.length === 0) break;
+    const emptier = machines.filter((each) => isEmptier(each, source));
+    if (emptier.length === 0) continue;
     const followers = shards.flatMap((shard): Follower[] => {
       const current = shard.assignment;
       if (current === undefined || !shard.owner.durable) return [];

@@ -105,7 +105,7 @@ Deno.test("at rest, no move brings the fullest and the emptiest machine much clo
     const emptiest = ids[0]!;
     const fullest = ids.at(-1)!;
     const gap = fill(fullest) - fill(emptiest);
-    if (gap <= fill(fullest) / 6) return;
+    if (gap <= fill(fullest) / 6 || gap < 0.011) return;
     for (const { stream, leader, replicas } of cluster.assignments.values()) {
       const set = [leader, ...replicas];
       const next = set.map((id) => id === fullest ? emptiest : id);
@@ -140,4 +140,43 @@ Deno.test("balancing copies at most twice the bytes that its result needs", () =
     assert(copied <= 2 * (gained + repaired), `${copied} GiB were copied to shift ${gained}`);
   });
   fc.assert(property, RUNS);
+});
+
+Deno.test("balancing rests while retention swings the sizes on nearly empty disks", () => {
+  const periods = fc.array(fc.integer({ min: 3, max: 12 }), { minLength: 6, maxLength: 16 });
+  const property = fc.property(fc.integer({ min: 4, max: 6 }), periods, (machines, periods) => {
+    const cluster = new SizedCluster();
+    for (let at = 0; at < machines; at++) cluster.addMachine(`m${at}`, 500);
+    for (const _ of periods) cluster.addStream(0.25);
+    let copies = 0;
+    for (let hour = 0; hour < 48; hour++) {
+      cluster.settle();
+      cluster.wait(3_600_000);
+      periods.forEach((period, at) => cluster.sizes.set(`s${at}`, (1 + hour / period % 1) / 4));
+      cluster.reportAll();
+      run(cluster, (_before, _after, newcomer) => hour >= 24 && newcomer && copies++);
+    }
+    assert(copies <= 2, `${copies} copies on the second day`);
+  });
+  fc.assert(property, { numRuns: 10 });
+});
+
+Deno.test("growing streams fill no small disk while large ones have space", () => {
+  const property = fc.property(
+    fc.integer({ min: 1, max: 3 }),
+    fc.integer({ min: 21, max: 30 }),
+    (small, streams) => {
+      const cluster = new SizedCluster();
+      for (let at = 0; at < small + 3; at++) cluster.addMachine(`m${at}`, at < small ? 100 : 1000);
+      for (let at = 0; at < streams; at++) cluster.addStream(1);
+      for (let size = 2; size * streams < 550; size += 2) {
+        cluster.settle();
+        for (const name of cluster.sizes.keys()) cluster.sizes.set(name, size);
+        cluster.reportAll();
+      }
+      cluster.settle();
+      for (const [id, disk] of cluster.disks) assert(cluster.held(id) < 0.8 * disk, id);
+    },
+  );
+  fc.assert(property, { numRuns: 10 });
 });

@@ -1,6 +1,7 @@
 // When balancing moves a follower, what goes before it, and how an operator overrides it.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
+import { shardFindings } from "../../status/shard_findings.ts";
 import { countBehind, describeBalance, listReplication } from "../listings.ts";
 import { cancelMove, requestMove, requestReplacement } from "../operator_moves.ts";
 import { plan } from "../plan.ts";
@@ -128,4 +129,24 @@ Deno.test("balance: a pin outlasts a cancelled move, and follows a finished move
   }
   replace("d", "e");
   assertEquals(settledPin(), "e");
+});
+
+Deno.test("a repair that would fill its disk waits, and the status asks for a machine", () => {
+  const cluster = new SizedCluster();
+  for (const id of ["a", "b", "c", "d"]) cluster.addMachine(id, 100);
+  for (let at = 0; at < 20; at++) cluster.addStream(5);
+  cluster.settle();
+  cluster.kill("d");
+  const adviceAfter = (ms: number) => {
+    cluster.wait(ms);
+    cluster.reportAll();
+    cluster.settle();
+    const findings = shardFindings(cluster.input(), listReplication(cluster.input()).items);
+    return findings.find(({ code }) => code === "replicas_missing")?.advice;
+  };
+  assertEquals(adviceAfter(1000)?.includes("add a machine"), false);
+  assertEquals(adviceAfter(900_000)?.includes("add a machine"), true);
+  assertEquals(["a", "b", "c"].map((id) => cluster.held(id)), [95, 95, 95]);
+  cluster.addMachine("e", 100);
+  assertEquals(adviceAfter(1000), undefined);
 });

@@ -7,6 +7,7 @@ import {
   improvesBalance,
   isOverShare,
   isUnderShare,
+  leadsTooManyBytes,
   leadsTooMuchOf,
   mayCopyToLead,
   queueMove,
@@ -121,7 +122,9 @@ export function planLeaderMove(
   const mayStay = !mustLeave(pass, shard, current);
   const reason = mayStay && !fleet.isLastResort(leader) ? "balance" : "drain";
   const isBalance = reason === "balance";
-  if (isBalance && !isOverShare(pass, leader) && !leadsTooMuchOf(pass, shard, leader)) return null;
+  const isOverloaded = isOverShare(pass, leader) || leadsTooMuchOf(pass, shard, leader) ||
+    leadsTooManyBytes(pass, shard, leader);
+  if (isBalance && !isOverloaded) return null;
   // A leader with followers may still be recovering; only its report proves it has the records.
   const report = currentReport(input, shard);
   if (report === undefined && current.replicas.length > 0) {
