@@ -17,6 +17,7 @@ step check gate main - deno task check
 step quick gate main - deno task test
 step conformance gate main python deno task test --slow tests/conformance "${codec[@]/#/--ignore=}"
 step readme gate main npm deno task test-readme
+step plain full main - deno task test-plain
 step slow full main python deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
 step installed full main npm,postgres deno task test-installed
 step releases full main npm,python,nats-server,redis-server deno task test-releases
@@ -31,6 +32,8 @@ step formats gate clusters - deno task test tests/formats
 step published-client gate clusters python \
   deno task test tests/interop "${third_party[@]/#/--ignore=}"
 step compatibility gate clusters - deno task test --slow tests/compatibility
+step rehearsal gate clusters npm deno task rehearse
+step rehearsal-full full clusters npm deno task rehearse --rest
 step browser full clusters python,chromium,nginx deno task test tests/browser
 step deploy full clusters npm,helm,promtool deno task test tests/deploy
 step locks full clusters go deno task test-locks

@@ -17,6 +17,7 @@ const { values: flags } = parseArgs({
   args: Deno.args,
   options: {
     full: { type: "boolean" },
+    rest: { type: "boolean" },
     filter: { type: "string" },
     tested: { type: "string" },
     against: { type: "string", multiple: true },
@@ -25,7 +26,8 @@ const { values: flags } = parseArgs({
 
 function isChosen({ name }: Row): boolean {
   if (flags.filter !== undefined) return new RegExp(flags.filter).test(name);
-  return flags.full || QUICK.some((pattern) => pattern.test(name));
+  const isQuick = QUICK.some((pattern) => pattern.test(name));
+  return flags.full || (flags.rest ? !isQuick : isQuick);
 }
 
 function canRun({ version }: Build, { since = "" }: Row): boolean {
