@@ -9,4 +9,4 @@ export type { Rotation } from "./auth/rotation.ts";
 export { namesSubjects, notOnData, splitFilter, splitSubjects } from "./auth/permission.ts";
 export { mergeStreamChanges, type StreamChanges } from "./stream_patch.ts";
 export { blameOldDeno, requireFileLocks } from "./process/old_deno.ts";
-export { REPLICA_BALANCE_FEATURE } from "./replica_balance.ts";
+export * from "./fleet_features.ts";

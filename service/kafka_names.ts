@@ -1,12 +1,6 @@
 // Names that the Kafka listener shares with the control plane and the tools. Rule: users cannot
 // create a namespace with the name of the hidden Kafka namespace.
 
-/** The fleet feature that enables the storage formats that the Kafka listener needs. */
-export const KAFKA_FEATURE = "deno_kafka";
-
-/** The fleet feature that lets a stream store `kafka_configs`. */
-export const KAFKA_CONFIGS_FEATURE = "deno_kafka_configs";
-
 /** Each tenant's hidden cache, which holds its Kafka groups and their committed offsets. */
 export const KAFKA_GROUPS = { namespace: "__felix", cache: "kafka-groups", shards: 16 } as const;
 

@@ -6,7 +6,7 @@ export * from "./http/listener.ts";
 export { listenToProbes } from "./http/probes.ts";
 export type { ProbeRoutes } from "./http/probes.ts";
 export { bypassProxyFor } from "./http/proxy.ts";
-export * from "./cache_names.ts";
+export { CACHE_LIMITS_FEATURE, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "./fleet_features.ts";
 export * from "./kafka_names.ts";
 export * from "./log/create_log.ts";
 export * from "./log/filter.ts";

@@ -2,6 +2,7 @@
 // damaged log is logged and affects only its own shard; an unreadable disk fails startup
 // (spec/storage.md §10.1).
 
+import { SHARED_FSYNC } from "@felix/service/internal";
 import { isHiddenNamespace, type Logger } from "@felix/service";
 import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, DiskReserve, RetentionPolicy } from "@felix/storage";
@@ -9,9 +10,6 @@ import { isUnreadable } from "@felix/storage/internal";
 import { resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
-
-/** The fleet feature that lets the brokers of a cluster write shared fsync files. */
-export const SHARED_FSYNC = "deno_shared_fsync";
 
 /** Interval between free space checks. */
 const DISK_WATCH_MS = 1000;

@@ -1,9 +1,10 @@
 // The fsync mode of a broker, from its setting to the files that it writes.
 
+import { SHARED_FSYNC } from "@felix/service/internal";
 import { assertEquals, assertMatch } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
 import { loadConfig, type LoadedConfig } from "../config/load.ts";
-import { openStorage, SHARED_FSYNC, sharedFsyncCheck } from "./storage.ts";
+import { openStorage, sharedFsyncCheck } from "./storage.ts";
 
 Deno.test("fsync mode `shared` writes its file only once the cluster has enabled it", async () => {
   const env = {

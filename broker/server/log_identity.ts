@@ -12,9 +12,6 @@ interface Generations {
   readonly latest: Epoch | undefined;
 }
 
-/** The fleet feature that lets the HTTP API put log ids into event ids and ETags. */
-export const HTTP_LOG_IDS = "deno_http_log_ids";
-
 const RECREATED: Refusal = {
   code: "not_found",
   retry: "fatal",

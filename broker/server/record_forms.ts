@@ -2,6 +2,7 @@
 // §5.7). In a cluster a format is written only after the fleet has enabled it, so no broker
 // receives a record that it cannot read. A batch is stored completely or refused.
 
+import type { RecordForm } from "@felix/service/internal";
 import { MAX_PUBLISHER_BYTES } from "@felix/storage";
 import { decodeRecordBlock, hasReservedHeader, MAX_RECORD_BYTES, WireError } from "@felix/wire";
 import type { Grants } from "../auth/grants.ts";
@@ -11,24 +12,7 @@ import type { ClusterView } from "./cluster_view.ts";
 import { REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** The optional record formats, named after their fleet features. */
-export const RECORD_FORMS = [
-  "atomic_commit",
-  "head_trim",
-  "record_headers",
-  "publisher_principal",
-  "deno_jobs",
-  "deno_job_records",
-  "deno_job_terms",
-  "deno_job_options",
-  "deno_key_slots",
-  "deno_schedule_runs",
-  "deno_job_dependencies",
-  "deno_counter_expiry",
-  "deno_group_settings",
-] as const;
-
-export type RecordForm = typeof RECORD_FORMS[number];
+export type { RecordForm };
 
 /** The inputs that determine the enabled formats. */
 export interface FormContext {

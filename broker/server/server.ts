@@ -1,6 +1,7 @@
 // The client-facing server. It listens, admits connections up to the limits, and shuts down in
 // order: stop accepting, answer the requests already read, flush queued events, close.
 
+import { HTTP_LOG_IDS } from "@felix/service/internal";
 import { LogGate } from "@felix/service";
 import type { GatewayOptions } from "@felix/gateway";
 import type { Connection, IncomingConnection, Listener, TransportError } from "@felix/transport";
@@ -38,7 +39,6 @@ import { TurnQueue } from "./output/turn.ts";
 import { within } from "./within.ts";
 import { callerRules } from "./listeners/caller_rules.ts";
 import { writes } from "./record_forms.ts";
-import { HTTP_LOG_IDS } from "./log_identity.ts";
 
 /** Options of `startBroker`. */
 export interface BrokerOptions extends ListenerOptions {

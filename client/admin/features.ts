@@ -35,6 +35,12 @@ export interface Features {
   list(): Promise<readonly FleetFeature[]>;
   /** Enables a feature permanently. @throws {AdminError} a serving broker does not support it */
   finalize(name: string, options?: { dryRun?: boolean }): Promise<FinalizeReport>;
+  /**
+   * Enables permanently all features that a new cluster enables, and returns those that were off.
+   * Every `AdminClient` has this method.
+   * @throws {AdminError} a serving broker lacks one of them, so none was enabled
+   */
+  finalizeAll?(options?: { dryRun?: boolean }): Promise<{ readonly features: readonly string[] }>;
 }
 
 const FEATURES = "/v1/fleet/features";
@@ -53,5 +59,7 @@ export function featuresOver(rest: Rest): Features {
     },
     finalize: async (name, { dryRun = false } = {}) =>
       await rest.change("POST", pathOf(FEATURES, name, "finalize"), { query: { dry_run: dryRun } }),
+    finalizeAll: async ({ dryRun = false } = {}) =>
+      await rest.change("POST", pathOf(FEATURES, "finalize"), { query: { dry_run: dryRun } }),
   };
 }

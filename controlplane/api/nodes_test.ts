@@ -1,5 +1,6 @@
 // Brokers over HTTP: status, filters and lifecycle transitions. See spec/controlplane.md §7.4-§7.6.
 
+import { FLEET_FEATURES } from "@felix/service/internal";
 import { assertEquals } from "@std/assert";
 import type { NodeSpec } from "../model/records.ts";
 import { specOf } from "../state/testing/machine_fixture.ts";
@@ -110,4 +111,30 @@ Deno.test("a fleet feature can be enabled only if all serving brokers support it
     enabled: ["jump_hash_routing"],
     serving_nodes: 2,
   });
+});
+
+Deno.test("finalizing all enables what a new cluster does, or nothing", async () => {
+  const { api, viewer, manager } = await open();
+  const all = FLEET_FEATURES.map(({ name }) => name);
+  const register = (features: string[]) =>
+    api.ask("POST /v1/nodes", manager, {
+      node_id: "n9",
+      advertise_addr: "10.0.9.9:5001",
+      region: "local",
+      features,
+    });
+  const finalize = (query = "") => api.ask(`POST /v1/fleet/features/finalize${query}`, manager);
+  const off = async () => {
+    const { enabled } = (await api.ask("GET /v1/fleet/features", viewer)).body;
+    return all.filter((name) => !enabled.includes(name));
+  };
+  for (const id of ["n1", "n2", "n3"]) await api.ask(`POST /v1/nodes/${id}/deregister`, manager);
+  await register(all.slice(0, -1));
+  assertEquals([(await finalize()).status, await off()], [409, all]);
+  await register(all);
+  const { features } = (await finalize("?dry_run=true")).body;
+  assertEquals(await off(), all);
+  assertEquals((await finalize()).body.features, features);
+  assertEquals(await off(), ["publisher_principal", "resource_incarnations", "jump_hash_routing"]);
+  assertEquals((await finalize()).body.features, []);
 });

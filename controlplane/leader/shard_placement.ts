@@ -2,8 +2,7 @@
 // A pass first confirms leadership. Each write is conditional on the generation it was planned
 // from, and a stale fencing token ends the pass.
 
-import { CACHE_LIMITS_FEATURE, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
-import { REPLICA_BALANCE_FEATURE } from "@felix/service/internal";
+import { REPLICA_BALANCE_FEATURE, STANDARD_FEATURES } from "@felix/service/internal";
 import { trackHandovers, trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
 import { planning } from "../placement/plan.ts";
@@ -35,33 +34,6 @@ import { withRests } from "./with_rests.ts";
  */
 const STREAMS = "replicated_streams";
 const CACHES = "replicated_caches";
-/**
- * Features that a new cluster enables automatically. `publisher_principal` is left out because it
- * adds overhead to every record.
- */
-const FROM_THE_START = [
-  STREAMS,
-  CACHES,
-  "atomic_commit",
-  "head_trim",
-  "record_headers",
-  "group_journal",
-  "deno_jobs",
-  "deno_job_records",
-  "deno_job_terms",
-  "deno_job_options",
-  "deno_key_slots",
-  "deno_schedule_runs",
-  "deno_job_dependencies",
-  "deno_counter_expiry",
-  "deno_group_settings",
-  "deno_http_log_ids",
-  "deno_shared_fsync",
-  KAFKA_FEATURE,
-  KAFKA_CONFIGS_FEATURE,
-  CACHE_LIMITS_FEATURE,
-  REPLICA_BALANCE_FEATURE,
-];
 /** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;
 const MAX_DROPPED_MOVES = 100;
@@ -183,7 +155,9 @@ export class ShardPlacement {
     const { state } = this.#options.store;
     if (state.generations.size === 0) return [];
     const supported = supportedFeatures(state);
-    return FROM_THE_START.filter((name) => !state.features.has(name) && supported.includes(name));
+    return STANDARD_FEATURES.filter((name) =>
+      !state.features.has(name) && supported.includes(name)
+    );
   }
 
   /** Computes the next steps without writing them. */
@@ -233,12 +207,12 @@ export class ShardPlacement {
     }
   }
 
-  /** In a new cluster, enables the `FROM_THE_START` fleet features that all its brokers support. */
+  /** In a new cluster, enables the standard fleet features that all its brokers support. */
   async #enableFirst(): Promise<void> {
     const { store } = this.#options;
     const { generations, streams, caches, features } = store.state;
     if (generations.size > 0 || streams.size + caches.size === 0) return;
-    for (const feature of FROM_THE_START) {
+    for (const feature of STANDARD_FEATURES) {
       const isMissing = !features.has(feature) && supportedFeatures(store.state).includes(feature);
       if (isMissing) await store.write({ op: "finalize_fleet_feature", feature });
     }

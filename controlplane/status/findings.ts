@@ -50,7 +50,8 @@ export function findingsOf(
     ...pendingFeatures.map((feature): Observation => ({
       code: "feature_not_finalized",
       problem: `every broker supports the feature ${feature}, but it is off`,
-      advice: "enable it once you will not downgrade; this cannot be undone",
+      advice: "once you will not downgrade, felix feature finalize --all ends the upgrade " +
+        "permanently; for this feature alone",
       command: `felix feature finalize ${feature}`,
     })),
   ].map((found) => ({ ...found, severity: SEVERITIES[found.code] }))

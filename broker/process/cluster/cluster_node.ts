@@ -1,15 +1,8 @@
 // A broker's connection to its cluster: created before the catalog, started before serving, and
 // stopped before draining. Exists only if `FELIX_NODE_ID` is set.
 
-import {
-  CACHE_LIMITS_FEATURE,
-  formatAddress,
-  KAFKA_CONFIGS_FEATURE,
-  KAFKA_FEATURE,
-  readFileOrNull,
-  readText,
-} from "@felix/service";
-import { REPLICA_BALANCE_FEATURE } from "@felix/service/internal";
+import { formatAddress, readFileOrNull, readText } from "@felix/service";
+import { FLEET_FEATURES } from "@felix/service/internal";
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import { join } from "@std/path";
@@ -42,10 +35,7 @@ import {
   WATCH_MS,
   watchHealth,
 } from "../../cluster/node_health.ts";
-import { HTTP_LOG_IDS } from "../../server/log_identity.ts";
 import { SlowDisk } from "../../cluster/slowness.ts";
-import { SHARED_FSYNC } from "../storage.ts";
-import { RECORD_FORMS } from "../../server/record_forms.ts";
 import { applyCatalog } from "../catalog_reload.ts";
 import type { PeerIdentity } from "../certificates.ts";
 import { fileVersion, replaceSecret } from "../files.ts";
@@ -315,20 +305,8 @@ export class ClusterNode {
         ...kafkaPort !== null && kafkaPort > 0 &&
           { kafka_addr: kafka.advertiseAddr ?? addr.replace(/:\d+$/, `:${kafkaPort}`) },
         region: regionId,
-        // `resource_incarnations`: this broker stores records per incarnation of a stream or cache.
-        features: [
-          "resource_incarnations",
-          "jump_hash_routing",
-          "group_journal",
-          KAFKA_FEATURE,
-          KAFKA_CONFIGS_FEATURE,
-          CACHE_LIMITS_FEATURE,
-          REPLICA_BALANCE_FEATURE,
-          HTTP_LOG_IDS,
-          SHARED_FSYNC,
-          ...RECORD_FORMS,
-          ...this.map.replicas === null ? [] : REPLICATION_FEATURES,
-        ],
+        features: FLEET_FEATURES.map(({ name }) => name)
+          .filter((name) => this.map.replicas !== null || !REPLICATION_FEATURES.includes(name)),
         ...(nodeZone === null ? {} : { zone: nodeZone }),
         ...(storeId === null ? {} : { store_id: storeId }),
       },

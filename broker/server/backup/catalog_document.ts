@@ -1,5 +1,6 @@
 // Describes a broker's catalog for a backup (spec/backup.md §1).
 
+import { RECORD_FORMS } from "@felix/service/internal";
 import {
   CACHE_LIMITS_FEATURE,
   isHiddenNamespace,
@@ -10,7 +11,7 @@ import type { BackupCatalogMessage } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
 import type { BrokerContext } from "../context.ts";
-import { RECORD_FORMS, writes } from "../record_forms.ts";
+import { writes } from "../record_forms.ts";
 import { cacheNotFound, REFUSAL, streamNotFound } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 

@@ -1,8 +1,10 @@
 // Fleet feature routes (spec/controlplane.md §7.6). A feature can be enabled once every serving
 // node supports it, and stays enabled permanently.
 
+import { STANDARD_FEATURES } from "@felix/service/internal";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { CommandRefused } from "../../state/command_refused.ts";
 import type { Metadata } from "../../state/metadata.ts";
 import { isServing, supportedFeatures } from "../../state/commands/node_commands.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
@@ -24,6 +26,13 @@ const Finalized = z.object({
   serving_nodes: z.number().int(),
 }).openapi("FinalizedFeature");
 
+const AllFinalized = z.object({
+  features: z.array(z.string()),
+  dry_run: z.boolean(),
+}).openapi("FinalizedFeatures");
+
+const DryRun = z.object({ dry_run: z.enum(["true", "false"]).default("false") });
+
 export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store } = context;
   const route = routesOf(app, context, "Fleet");
@@ -41,12 +50,34 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
     summary: "Enable a feature permanently",
     guard: overCluster("node.manage"),
     audit: "fleet.finalize",
-    query: z.object({ dry_run: z.enum(["true", "false"]).default("false") }),
+    query: DryRun,
     answers: { 200: json(Finalized, "Whether the feature is enabled, or would be in a dry run") },
   }, async ({ path: { feature }, query }) => {
     const dry_run = query.dry_run === "true";
     if (!dry_run) await store.write({ op: "finalize_fleet_feature", feature });
     return { feature, dry_run, ...conditionOf(store.state, feature) };
+  });
+  route("POST /v1/fleet/features/finalize", {
+    summary: "Enable permanently all features that a new cluster enables",
+    guard: overCluster("node.manage"),
+    audit: "fleet.finalize",
+    query: DryRun,
+    answers: { 200: json(AllFinalized, "The features that were off") },
+  }, async ({ query }) => {
+    const dry_run = query.dry_run === "true";
+    const features = STANDARD_FEATURES.filter((name) => !store.state.features.has(name));
+    for (const feature of features) {
+      const { would_enable, lacking } = conditionOf(store.state, feature);
+      if (would_enable) continue;
+      const why = lacking.length > 0
+        ? `first upgrade ${lacking.join(", ")}`
+        : "no broker is serving";
+      throw new CommandRefused("conflict", `no feature was enabled, because of ${feature}: ${why}`);
+    }
+    for (const feature of dry_run ? [] : features) {
+      await store.write({ op: "finalize_fleet_feature", feature });
+    }
+    return { features, dry_run };
   });
 }
 

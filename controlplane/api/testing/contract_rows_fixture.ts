@@ -242,6 +242,7 @@ const CLUSTER: readonly ContractRow[] = [
     missing: { source: "x" },
   },
   { route: "GET /v1/fleet/features", rights: VIEWER, status: 200 },
+  { route: "POST /v1/fleet/features/finalize", rights: MANAGER, status: 409 },
   { route: "POST /v1/fleet/features/{feature}/finalize", rights: MANAGER, status: 200 },
   {
     route: "POST /v1/nodes/{node}/deregister",
