@@ -4,7 +4,7 @@
 import { requireName } from "./internal/bytes.ts";
 import { CacheEngine } from "./cache/cache_engine.ts";
 import { FelixCache } from "./cache/cache_handle.ts";
-import type { FullCacheHandle } from "./cache/cache_handle.ts";
+import type { IterableCacheHandle } from "./cache/cache_handle.ts";
 import { warnOfOtherLimit } from "./cache/cache_stats.ts";
 import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
@@ -16,9 +16,14 @@ import type {
   FelixClient,
   HandleOptions,
   NamespaceView,
+  StreamHandleOptions,
+  ValueOptions,
 } from "./client_types.ts";
+import { typedCache } from "./typed/typed_cache.ts";
+import { typedStream } from "./typed/typed_stream.ts";
+import { Values, type ValuesContext } from "./typed/values.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
-import { checkMaxBytes, checkShards, Creator } from "./create/creation.ts";
+import { checkLimits, checkShards, Creator, type Wanted } from "./create/creation.ts";
 import { InvalidArgumentError, TimeoutError, UnsupportedError } from "./errors/classes.ts";
 import { clientClosed } from "./errors/broker_failure.ts";
 import { serves } from "./config/features.ts";
@@ -146,6 +151,7 @@ export class Client implements CreatingClient {
   readonly #subscriptions: Subscriptions;
   readonly #watches: Watches;
   readonly #routes: Routes;
+  readonly #typedTurns: ValuesContext["turns"] = new Map();
   readonly #creator: Creator;
   readonly #stops: (() => void)[] = [];
   readonly #beforeClose = new Set<BeforeClose>();
@@ -252,8 +258,10 @@ export class Client implements CreatingClient {
     const namespace = requireName(name, "namespace", "namespace");
     return {
       name: namespace,
-      stream: (stream, options) => this.stream(stream, { ...options, namespace }),
-      cache: (cache, options) => this.cache(cache, { ...options, namespace }),
+      stream: (stream: string, options?: StreamHandleOptions) =>
+        this.stream(stream, { ...options, namespace }),
+      cache: (cache: string, options?: CacheHandleOptions) =>
+        this.cache(cache, { ...options, namespace }),
       counters: (cache, options) => this.counters(cache, { ...options, namespace }),
       queue: <Data, Result>(queue: string, options?: QueueOptions<Data>) =>
         this.queue<Data, Result>(queue, { ...options, namespace }),
@@ -263,8 +271,8 @@ export class Client implements CreatingClient {
     };
   }
 
-  stream(name: string, options: HandleOptions = {}): StreamHandle {
-    this.#core.hooks.optionNames.check("stream", options, known.HANDLE);
+  stream(name: string, options: StreamHandleOptions = {}): StreamHandle {
+    this.#core.hooks.optionNames.check("stream", options, known.TYPED_HANDLE);
     const stream = requireName(name, "stream", "stream");
     const scope = this.#publisher.scope(this.#namespace(options), stream);
     const parts = {
@@ -280,15 +288,12 @@ export class Client implements CreatingClient {
       group: (group: string, options: StreamGroupOptions) =>
         this.group(stream, group, { ...options, namespace: scope.namespace }),
     };
-    return this.#handle(
-      new FelixStream(parts, scope, this.#core.settings.ack),
-      scope.route,
-      options,
-    );
+    const plain = new FelixStream(parts, scope, this.#core.settings.ack);
+    return this.#typed<StreamHandle>(plain, scope.route, options, typedStream);
   }
 
-  cache(name: string, options: CacheHandleOptions = {}): FullCacheHandle {
-    this.#core.hooks.optionNames.check("cache", options, known.HANDLE);
+  cache(name: string, options: CacheHandleOptions = {}): IterableCacheHandle {
+    this.#core.hooks.optionNames.check("cache", options, known.TYPED_HANDLE);
     const cache = requireName(name, "cache", "cache");
     const scope = this.#cache.scope(this.#namespace(options), cache);
     const parts = {
@@ -299,7 +304,12 @@ export class Client implements CreatingClient {
       queries: this.#queries,
       watches: this.#watches,
     };
-    return this.#handle(new FelixCache(parts, scope), scope.route, options);
+    return this.#typed<IterableCacheHandle>(
+      new FelixCache(parts, scope),
+      scope.route,
+      options,
+      typedCache,
+    );
   }
 
   counters(name: string, options: HandleOptions = {}): CounterHandle {
@@ -453,6 +463,7 @@ export class Client implements CreatingClient {
   async flush(options: CallOptions = {}): Promise<void> {
     this.#core.hooks.optionNames.check("flush", options, known.CALL);
     return await guardedRequest(this.#core, "flush", options, async (guard) => {
+      if (this.#typedTurns.size > 0) await guard.wait(Promise.all(this.#typedTurns.values()));
       const creating = this.#creator.settled();
       if (creating !== null) await guard.wait(creating);
       await guard.wait(this.#publisher.flush());
@@ -478,6 +489,9 @@ export class Client implements CreatingClient {
   async #close(drainMs: number): Promise<void> {
     let stopTimer: (() => void) | undefined;
     const late = new Promise<void>((resolve) => stopTimer = startTimeout(resolve, drainMs));
+    if (this.#typedTurns.size > 0) {
+      await Promise.race([Promise.all(this.#typedTurns.values()), late]);
+    }
     if (this.#beforeClose.size > 0) {
       await Promise.race([Promise.all([...this.#beforeClose].map((flush) => flush())), late]);
     }
@@ -509,14 +523,31 @@ export class Client implements CreatingClient {
     for (const call of this.#core.calls) call.fail(clientClosed(call.operation));
   }
 
+  /** Applies a handle's options. The overloads of `FelixClient` have the type of a typed one. */
+  #typed<Handle extends object>(
+    plain: Handle,
+    route: Route,
+    options: StreamHandleOptions | CacheHandleOptions,
+    layer: (handle: Handle, values: Values<unknown>) => object,
+  ): Handle {
+    const handle = this.#handle(plain, route, options);
+    const typing = options as Partial<ValueOptions<unknown>>;
+    if (typing.schema === undefined && typing.codec === undefined) return handle;
+    const { settings: { requestTimeoutMs }, hooks: { optionNames: { warnOnce } } } = this.#core;
+    const context = { route, requestTimeoutMs, warnOnce, turns: this.#typedTurns };
+    return layer(handle, new Values(context, typing, route.kind)) as Handle;
+  }
+
   #handle<Handle extends object>(
     handle: Handle,
     route: Route,
-    { create }: CacheHandleOptions,
+    { create }: { readonly create?: boolean | Wanted },
   ): Handle {
     if (create === undefined || create === false) return handle;
     const { kind } = route;
-    const settings = kind === "cache" ? ["shards", "maxBytes"] : ["shards"];
+    const settings = kind === "cache"
+      ? ["shards", "maxBytes"]
+      : ["shards", "retentionMs", "retentionBytes"];
     const given = Object.keys(create ?? {});
     if (
       create !== true && (given.length === 0 || !given.every((name) => settings.includes(name)))
@@ -525,13 +556,14 @@ export class Client implements CreatingClient {
         "settings, use the admin client's ensure";
       throw new InvalidArgumentError({ message, operation: kind });
     }
-    const { shards, maxBytes } = create === true ? {} : create;
+    const { shards, ...limits }: Wanted = create === true ? {} : create;
+    const { maxBytes } = limits;
     const { hooks } = this.#core;
     checkShards(shards, kind);
-    if (maxBytes !== undefined) checkMaxBytes(maxBytes, kind);
+    checkLimits(limits, kind);
+    this.#creator.limit(route, limits);
     this.#creator.enable(route, shards);
     if (maxBytes === undefined) return creatingHandle(handle, route, hooks);
-    this.#creator.limit(route, maxBytes);
     const context = { core: this.#core, brokers: this.#brokers, routes: this.#routes };
     const check = () => warnOfOtherLimit(context, route, maxBytes);
     return creatingHandle(handle, this.#creator.withSetUp(route, `${maxBytes}`, check), hooks);

@@ -1,6 +1,6 @@
 // The client's public interfaces; implementations are elsewhere.
 
-import type { FullCacheHandle } from "./cache/cache_handle.ts";
+import type { IterableCacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import type {
   GroupHandle,
@@ -11,11 +11,20 @@ import type {
 } from "./groups/group_types.ts";
 import type { FeatureName } from "./config/features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
-import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
+import type {
+  JobCodec,
+  JobSchema,
+  QueueHandle,
+  QueueOptions,
+  QueueSummary,
+  SchemaInput,
+} from "./jobs/queue_types.ts";
 import type { ClientStatus } from "./hooks.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream/stream_handle.ts";
 import type { CreateTokenOptions } from "./token/user_token.ts";
+import type { TypedCache } from "./typed/cache_types.ts";
+import type { TypedStream } from "./typed/stream_types.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 
 /** Options of `stream`, `cache` and `counters`. */
@@ -31,6 +40,28 @@ export interface HandleOptions {
   create?: boolean | { readonly shards: number };
 }
 
+/** Options of `stream`. */
+export interface StreamHandleOptions extends Omit<HandleOptions, "create"> {
+  /**
+   * Create the stream on first use if it is missing; see `HandleOptions`. A new stream retains its
+   * records for `retentionMs`, rounded up to seconds, and up to `retentionBytes` in each shard. The
+   * retention of a stream that exists is never changed.
+   */
+  create?: boolean | {
+    readonly shards?: number;
+    readonly retentionMs?: number;
+    readonly retentionBytes?: number;
+  };
+}
+
+/**
+ * Makes a stream or cache take and return values instead of bytes, as a queue does. `schema` is a
+ * Standard Schema, which checks each value when it is written and read. `codec` replaces JSON.
+ */
+export type ValueOptions<Data, Input = Data> =
+  | { readonly schema: JobSchema<Data> & SchemaInput<Input>; readonly codec?: JobCodec }
+  | { readonly schema?: never; readonly codec: JobCodec };
+
 /** Options of `cache`. */
 export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
   /**
@@ -41,14 +72,27 @@ export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
   create?: boolean | { readonly shards?: number; readonly maxBytes?: number };
 }
 
+// The typed overloads return a type parameter, so that an implementation of only the plain ones
+// still compiles.
+
 /** One namespace of the client's tenant. */
 export interface NamespaceView {
   /** The namespace's name. */
   readonly name: string;
+  /** Returns a handle for a stream of typed values. Leave `Handle` at its default. */
+  stream<Data = unknown, Input = Data, Handle = TypedStream<Data, Input | Data>>(
+    name: string,
+    options: Omit<StreamHandleOptions, "namespace"> & ValueOptions<Data, Input>,
+  ): NoInfer<Handle>;
   /** Returns a handle for a stream in this namespace. */
-  stream(name: string, options?: Omit<HandleOptions, "namespace">): StreamHandle;
+  stream(name: string, options?: Omit<StreamHandleOptions, "namespace">): StreamHandle;
+  /** Returns a handle for a cache of typed values. Leave `Handle` at its default. */
+  cache<Data = unknown, Input = Data, Handle = TypedCache<Data, Input | Data>>(
+    name: string,
+    options: Omit<CacheHandleOptions, "namespace"> & ValueOptions<Data, Input>,
+  ): NoInfer<Handle>;
   /** Returns a handle for a cache in this namespace. */
-  cache(name: string, options?: Omit<CacheHandleOptions, "namespace">): FullCacheHandle;
+  cache(name: string, options?: Omit<CacheHandleOptions, "namespace">): IterableCacheHandle;
   /** Returns a handle for a cache's counters in this namespace. */
   counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
   /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
@@ -81,10 +125,20 @@ export interface FelixClient extends AsyncDisposable {
   readonly inspect: Inspector;
   /** A view on one namespace. */
   namespace(name: string): NamespaceView;
+  /** Returns a handle for a stream of typed values. Leave `Handle` at its default. */
+  stream<Data = unknown, Input = Data, Handle = TypedStream<Data, Input | Data>>(
+    name: string,
+    options: StreamHandleOptions & ValueOptions<Data, Input>,
+  ): NoInfer<Handle>;
   /** Returns a handle for a stream; sends no request. */
-  stream(name: string, options?: HandleOptions): StreamHandle;
+  stream(name: string, options?: StreamHandleOptions): StreamHandle;
+  /** Returns a handle for a cache of typed values. Leave `Handle` at its default. */
+  cache<Data = unknown, Input = Data, Handle = TypedCache<Data, Input | Data>>(
+    name: string,
+    options: CacheHandleOptions & ValueOptions<Data, Input>,
+  ): NoInfer<Handle>;
   /** Returns a handle for a cache; sends no request. */
-  cache(name: string, options?: CacheHandleOptions): FullCacheHandle;
+  cache(name: string, options?: CacheHandleOptions): IterableCacheHandle;
   /** Returns a handle for a cache's counters; sends no request. */
   counters(cache: string, options?: HandleOptions): CounterHandle;
   /** Returns a handle for a consumer group, which reads a stream as a queue; sends no request. */

@@ -31,16 +31,20 @@ export type {
   FelixClient,
   HandleOptions,
   NamespaceView,
+  StreamHandleOptions,
+  ValueOptions,
 } from "./client_types.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
 export type {
   CacheClearOptions,
+  CacheEntriesOptions,
   CacheHandle,
   CacheLoadOptions,
   CachePutOptions,
   CacheTouchOptions,
   CacheWriteOptions,
   FullCacheHandle,
+  IterableCacheHandle,
   LockingCacheHandle,
 } from "./cache/cache_handle.ts";
 export type { HeldLock, LockContext, LockOptions } from "./cache/locks.ts";
@@ -76,6 +80,7 @@ export type {
   GroupWorker,
   GroupWorkerOptions,
   HandlerContext,
+  HandlerResult,
   Verdict,
   WorkerRetry,
   WorkerStats,
@@ -107,7 +112,9 @@ export type {
 } from "./publish/record_blocks.ts";
 export type { TrimOptions, TrimResult } from "./publish/trim.ts";
 export type { ShardChoice } from "./routing/shard_choice.ts";
-export type { ReadOptions, StoredRecord, StreamPage } from "./stream/stream_page.ts";
+export type * from "./typed/cache_types.ts";
+export type * from "./typed/stream_types.ts";
+export type { PageOptions, ReadOptions, StoredRecord, StreamPage } from "./stream/stream_page.ts";
 export type { Batcher, BatcherOptions, WritableRecord } from "./publish/batcher.ts";
 export type { OverflowPolicy, SubscribeOptions } from "./subscribe/subscribe_options.ts";
 export type { Subscription, SubscriptionStats } from "./subscribe/subscription.ts";

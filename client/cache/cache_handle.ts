@@ -1,7 +1,7 @@
 // The public cache API. A miss is `null`, never an error (spec/client.md §9). Arguments are
 // validated here, before a request is created.
 
-import { MUTEX_SUFFIX } from "@felix/wire/internal";
+import { isLeaseKey, MUTEX_SUFFIX } from "@felix/wire/internal";
 import { fromUtf8, requireKey, requireText, toBytes } from "../internal/bytes.ts";
 import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
@@ -53,6 +53,8 @@ export interface CacheLoadOptions extends CallOptions {
   readonly lockMs?: number;
 }
 
+/** How many values `entries` holds at a time. */
+const ENTRIES_AT_ONCE = 100;
 const DEFAULT_LOCK_MS = 10_000;
 const DEFAULT_LEASE_MS = 15_000;
 const MIN_LEASE_MS = 100;
@@ -210,6 +212,31 @@ export interface FullCacheHandle extends LockingCacheHandle {
   stats(options?: CallOptions): Promise<CacheStats>;
 }
 
+/** Options of `entries`. `timeoutMs` applies to each request. */
+export interface CacheEntriesOptions extends CallOptions {
+  /** Only the keys with this prefix; default all. */
+  readonly prefix?: string;
+}
+
+/** What `client.cache` returns. */
+export interface IterableCacheHandle extends FullCacheHandle {
+  /**
+   * Every key with its value, in key order, without the entries of locks. They are read in pages,
+   * so an entry that is written or deleted meanwhile may or may not appear.
+   */
+  entries(options?: CacheEntriesOptions): AsyncIterable<[key: string, value: Bytes]>;
+}
+
+/** The key of the option by which a typed handle's watch or mirror hides the entries of locks. */
+export const TYPED_FEED: unique symbol = Symbol("typed feed");
+
+export interface TypedFeed {
+  /** A mirror awaits `prepare` for each value, before that becomes visible. */
+  readonly [TYPED_FEED]?: {
+    readonly prepare?: (key: string, value: Uint8Array) => Promise<unknown>;
+  };
+}
+
 /** A cache with its locks. A program's own implementation of `CacheHandle` needs none. */
 export interface LockingCacheHandle extends CacheHandle {
   /**
@@ -244,7 +271,7 @@ export interface LockingCacheHandle extends CacheHandle {
 }
 
 /** What the HTTP API and locks use of a cache handle, beyond its public methods. */
-export interface VersionedCache extends FullCacheHandle {
+export interface VersionedCache extends IterableCacheHandle {
   /** Like `putIf`, and also returns the `logId` of the new version. */
   putVersioned(...args: Parameters<CacheHandle["putIf"]>): Promise<EntryVersion | null>;
 }
@@ -440,23 +467,45 @@ export class FelixCache implements VersionedCache {
     return found;
   }
 
-  async watch(options: WatchOptions): Promise<CacheWatch> {
-    this.#core.hooks.optionNames.check("cache.watch", options, known.WATCH);
-    const passes = (item: FeedItem): item is WatchItem => item.type !== "snapshotEnd";
+  async *entries(options: CacheEntriesOptions = {}): AsyncGenerator<[string, Uint8Array]> {
+    this.#core.hooks.optionNames.check("cache.entries", options, known.MIRROR);
+    const { prefix, ...call } = options;
+    let after: string | undefined;
+    do {
+      const page = await this.keys({ ...call, prefix, after });
+      const keys = page.keys.filter((key) => !isLeaseKey(key));
+      while (keys.length > 0) yield* await this.getMany(keys.splice(0, ENTRIES_AT_ONCE), call);
+      after = page.next;
+    } while (after !== undefined);
+  }
+
+  async watch(options: WatchOptions & TypedFeed): Promise<CacheWatch> {
+    this.#core.hooks.optionNames.check<WatchOptions>("cache.watch", options, known.WATCH);
+    const passes = (item: FeedItem): item is WatchItem =>
+      item.type !== "snapshotEnd" && !isHidden(item, options);
     const { resumeDeadlineMs = this.#core.settings.subscribe.resumeDeadlineMs } = options;
     const purpose = { passes, resumeDeadlineMs };
     const resolved = resolveWatch(options);
     return await this.#watches.open(this.#scope.route, resolved, purpose, options);
   }
 
-  async mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror> {
-    this.#core.hooks.optionNames.check("cache.mirror", options, known.MIRROR);
-    const passes = (item: FeedItem): item is FeedItem => item !== null;
+  async mirror(
+    options: { readonly prefix: string } & CallOptions & TypedFeed,
+  ): Promise<CacheMirror> {
+    this.#core.hooks.optionNames.check<CacheEntriesOptions>("cache.mirror", options, known.MIRROR);
+    const passes = (item: FeedItem): item is FeedItem => !isHidden(item, options);
     // Resume without a deadline: a temporarily stale mirror is more useful than a failed one.
     const purpose = { passes, resumeDeadlineMs: Infinity };
     const resolved = resolveWatch({ prefix: options.prefix, retained: true });
     const watch = await this.#watches.open(this.#scope.route, resolved, purpose, options);
-    return new LiveMirror(watch, this.#clock);
+    const prepare = options[TYPED_FEED]?.prepare;
+    if (prepare === undefined) return new LiveMirror(watch, this.#clock);
+    const next = async (): Promise<FeedItem | null> => {
+      const item = await watch.next();
+      if (item?.type === "change" && item.value !== null) await prepare(item.key, item.value);
+      return item;
+    };
+    return new LiveMirror({ next, close: () => watch.close() }, this.#clock);
   }
 
   async keys(options: KeysOptions = {}): Promise<KeyPage> {
@@ -515,6 +564,10 @@ export class FelixCache implements VersionedCache {
     const message = "the key and the value do not fit into a frame";
     throw new InvalidArgumentError({ message, operation });
   }
+}
+
+function isHidden(item: FeedItem, options: TypedFeed): boolean {
+  return TYPED_FEED in options && item.type === "change" && isLeaseKey(item.key);
 }
 
 /** Rounds a TTL to whole milliseconds; `null` if none is set. @throws {InvalidArgumentError} */

@@ -13,7 +13,7 @@ const HANDLES = new Set(["group", "job", "claimed"]);
 /** Methods that return at once; the work they start waits for the stream's creation itself. */
 const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume"]);
 /** Methods that return an async generator. */
-const GENERATORS = new Set(["jobs", "follow", "readDeadLetters"]);
+const GENERATORS = new Set(["jobs", "follow", "readDeadLetters", "entries"]);
 
 /**
  * Wraps `handle` so that its calls wait until its stream or cache exists. Every method that is not

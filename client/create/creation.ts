@@ -39,19 +39,23 @@ export function checkShards(shards: number | undefined, operation: string): void
   throw new InvalidArgumentError({ message, operation });
 }
 
-/** Checks `maxBytes` of a `create` option. @throws {InvalidArgumentError} */
-export function checkMaxBytes(maxBytes: number, operation: string): void {
-  if (Number.isSafeInteger(maxBytes) && maxBytes >= 1) return;
-  throw new InvalidArgumentError({
-    message: "create.maxBytes is a whole number, 1 or more",
-    operation,
-  });
+/** Checks the size and the retention of a `create` option. @throws {InvalidArgumentError} */
+export function checkLimits(limits: Limits, operation: string): void {
+  for (const [name, value] of Object.entries(limits)) {
+    if (value === undefined || (Number.isSafeInteger(value) && value >= 1)) continue;
+    const message = `create.${name} is a whole number, 1 or more, not ${value}`;
+    throw new InvalidArgumentError({ message, operation });
+  }
 }
 
-/** The settings of what is created; only a cache has `maxBytes`. */
+type Limits = Omit<Wanted, "shards">;
+
+/** The settings of what is created. Only a cache has `maxBytes`, and only a stream a retention. */
 export interface Wanted {
   readonly shards?: number | undefined;
   readonly maxBytes?: number | undefined;
+  readonly retentionMs?: number | undefined;
+  readonly retentionBytes?: number | undefined;
 }
 
 /** Creates streams and caches for one client. */
@@ -62,8 +66,8 @@ export class Creator {
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   /** The shard counts that a route's handles have asked for, in order, and the one that it has. */
   readonly #shards = new WeakMap<Route, { readonly wanted: Set<number>; found: number | null }>();
-  /** The first `maxBytes` that a cache's handles have asked for. */
-  readonly #maxBytes = new WeakMap<Route, number>();
+  /** The first limits that a route's handles have asked for. */
+  readonly #limits = new WeakMap<Route, Limits>();
   readonly #running = new Map<Promise<unknown>, CallGuard>();
   readonly #turns = new ByteBudget(AT_ONCE);
   /** When a creation last succeeded, on the clock of `CallGuard`. */
@@ -95,15 +99,17 @@ export class Creator {
     this.#once(route, async (call) => {
       counts.found = await this.#ensureInTurn(route, {
         shards: [...counts.wanted][0],
-        maxBytes: this.#maxBytes.get(route),
+        ...this.#limits.get(route),
       }, call);
       this.#warnOfOtherCount(route);
     });
   }
 
-  /** Gives the cache of `route` this limit if it is created, unless an earlier handle has one. */
-  limit(route: Route, maxBytes: number): void {
-    if (!this.#maxBytes.has(route)) this.#maxBytes.set(route, maxBytes);
+  /** Gives `route` these limits if it is created, unless an earlier handle has any. */
+  limit(route: Route, limits: Limits): void {
+    if (!this.#limits.has(route) && Object.values(limits).some(Boolean)) {
+      this.#limits.set(route, limits);
+    }
   }
 
   /** Creates the stream or cache of `route` if it is missing now; resolves to its shard count. */
@@ -244,7 +250,7 @@ export class Creator {
 
   async #create(
     { kind, namespace, name, resource }: Route,
-    { shards, maxBytes }: Wanted,
+    { shards, maxBytes, retentionMs, retentionBytes }: Wanted,
     guard: CallGuard,
   ): Promise<void> {
     if (this.#access === undefined) {
@@ -256,11 +262,16 @@ export class Creator {
     const { rest, close } = controlPlaneLink(this.#core, this.#access, (ms) => guard.delay(ms));
     try {
       const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
+      const retention = {
+        ...retentionMs && { maxAgeSeconds: Math.ceil(retentionMs / 1000) },
+        ...retentionBytes && { maxSizeBytes: retentionBytes },
+      };
       // Ignore a conflict: another process created the resource first, with other settings.
       const spec = {
         name,
         ...shards !== undefined && { shards },
         ...maxBytes !== undefined && { maxBytes },
+        ...(retentionMs ?? retentionBytes) && { retention },
       };
       const create = () => resources.create(spec).catch(ignoring("conflict"));
       if (await create().catch(ignoring("not_found")) !== "not_found") return;

@@ -17,6 +17,7 @@ export type FelixErrorCode =
   | "forbidden"
   | "group_removed"
   | "invalid_argument"
+  | "invalid_data"
   | "invalid_request"
   | "job_cancelled"
   | "job_dead"

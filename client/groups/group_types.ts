@@ -4,7 +4,12 @@
 
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
-import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
+import type {
+  GroupWorker,
+  GroupWorkerOptions,
+  HandlerContext,
+  HandlerResult,
+} from "./worker/worker_types.ts";
 
 /**
  * Selects the shards of a group, names this member, and states the group's settings. A new group
@@ -177,7 +182,10 @@ export interface GroupHandle {
    * }
    * ```
    */
-  consume(handler: ClaimHandler, options?: GroupWorkerOptions): GroupWorker;
+  consume(
+    handler: (claim: Claim, context: HandlerContext) => HandlerResult | Promise<HandlerResult>,
+    options?: GroupWorkerOptions,
+  ): GroupWorker;
 }
 
 /** A Kafka group's position in one partition. */

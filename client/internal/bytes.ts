@@ -38,7 +38,7 @@ const NAME_BYTES = 0xffff;
 /** Requires a well-formed string. @throws {InvalidArgumentError} */
 export function requireText(value: string, what: string, operation: string): string {
   if (typeof value === "string" && value.isWellFormed()) return value;
-  const wrong = typeof value === "string" ? "a string with a lone surrogate" : typeOf(value);
+  const wrong = typeof value === "string" ? "a string with a lone surrogate" : shown(value);
   throw new InvalidArgumentError({ message: `${what} must be text, not ${wrong}`, operation });
 }
 
@@ -60,6 +60,10 @@ export function requireName(value: string, what: string, operation: string): str
 /** The bytes of a routing key; `null` = none. @throws {InvalidArgumentError} */
 export function routingKey(key: BytesLike | undefined, operation: string): Uint8Array | null {
   if (key === undefined) return null;
+  if (typeof key !== "string" && !isBytes(key) && !isArrayBuffer(key)) {
+    const message = `key must be text or bytes, not ${shown(key)}`;
+    throw new InvalidArgumentError({ message, operation });
+  }
   const bytes = toBytes(
     typeof key === "string" ? requireText(key, "key", operation) : key,
     operation,
@@ -71,4 +75,10 @@ export function routingKey(key: BytesLike | undefined, operation: string): Uint8
 /** Converts Unix microseconds to a `Date`; 0 means unknown. */
 export function timeOf(micros: bigint): Date | undefined {
   return micros === 0n ? undefined : new Date(Number(micros / 1000n));
+}
+
+/** A value's type, and also the value itself if it is a number or a boolean. */
+function shown(value: unknown): string {
+  const isShort = ["number", "bigint", "boolean"].includes(typeof value);
+  return isShort ? `${typeOf(value)} (${value})` : typeOf(value);
 }

@@ -116,7 +116,8 @@ export const CONSUME = {
 } as const;
 export const ACK = { ...CALL, result: true } as const;
 export const KEYS = { ...MIRROR, after: true, limit: true } as const;
-export const QUEUE = { ...HANDLE, group: true, schema: true, codec: true } as const;
+export const TYPED_HANDLE = { ...HANDLE, schema: true, codec: true } as const;
+export const QUEUE = { ...TYPED_HANDLE, group: true } as const;
 export const JOB_FIELDS = {
   key: true,
   priority: true,

@@ -58,11 +58,11 @@ export class OptionNames {
   }
 
   /** Warns once that an option has no effect; `advice` is appended. */
-  warnOnce(message: string, advice: () => string = () => ""): void {
+  readonly warnOnce = (message: string, advice: () => string = () => ""): void => {
     if (this.#warned.has(message) || this.#warned.size >= MAX_WARNINGS) return;
     this.#warned.add(message);
     this.#warn(message + advice());
-  }
+  };
 
   #check(operation: string, options: unknown, known: Record<string, unknown>, path: string): void {
     if (!this.isObject(operation, options, path)) return;

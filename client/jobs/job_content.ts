@@ -9,6 +9,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { checkNumber } from "../groups/worker/worker_options.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import { lostIn } from "./json_losses.ts";
 import type { JobCodec, JobName, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
 
 const encoder = new TextEncoder();
@@ -58,11 +59,24 @@ export function milliseconds(value: number, name: string, operation: string): bi
   return BigInt(whole(rounded, name, 0, JOB_LIMITS.timeMs, operation));
 }
 
-/** Encodes a job's data or result with `codec`. @throws {InvalidArgumentError} */
-export function encode(codec: JobCodec, value: unknown, operation: string): Uint8Array {
+/** @throws {InvalidArgumentError} unless `schema` is absent or a Standard Schema */
+export function checkSchema(schema: JobSchema<unknown> | undefined, operation: string): void {
+  const isSchema = schema === undefined || typeof schema?.["~standard"]?.validate === "function";
+  refuse(isSchema ? null : "schema must implement Standard Schema", operation);
+}
+
+/** Encodes a value; `warn` is told what the default codec loses. @throws {InvalidArgumentError} */
+export function encode(
+  codec: JobCodec,
+  value: unknown,
+  operation: string,
+  warn?: (message: string) => void,
+): Uint8Array {
   try {
     const encoded = codec.encode(value);
     if (typeof encoded === "string") {
+      const lost = warn && codec === JSON_CODEC && lostIn(value, encoded);
+      if (lost) warn(`${operation}: JSON does not preserve ${lost}; use plain data, or a codec`);
       // Try a buffer of one byte per character first: it is enough for ASCII, and most JSON is
       // ASCII.
       const bytes = slab.take(encoded.length);

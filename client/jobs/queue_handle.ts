@@ -12,6 +12,7 @@ import type { ClientCore } from "../connection/client_core.ts";
 import { blocksOf } from "../publish/record_blocks.ts";
 import type { CallOptions } from "../types.ts";
 import {
+  checkSchema,
   contentOf,
   decoded,
   encode,
@@ -73,8 +74,7 @@ export class FelixQueue<Data, Result, Input = Data>
   readonly #schema: types.JobSchema<Data> | undefined;
 
   constructor(jobs: Jobs, scope: GroupScope, { schema, codec }: types.QueueOptions<Data>) {
-    const isSchema = schema === undefined || typeof schema?.["~standard"]?.validate === "function";
-    refuse(isSchema ? null : "schema must implement Standard Schema", "queue");
+    checkSchema(schema, "queue");
     this.name = scope.route.name;
     this.#link = new QueueLink(jobs, scope, codec ?? JSON_CODEC);
     this.#core = jobs.groups.context.core;
@@ -432,7 +432,12 @@ export class FelixQueue<Data, Result, Input = Data>
     const { data, headers } = job;
     const key = textOf(job.key, "key", operation);
     const id = textOf(job.id, "id", operation);
-    const payload = encode(this.#link.codec, data, operation);
+    const payload = encode(
+      this.#link.codec,
+      data,
+      operation,
+      this.#core.hooks.optionNames.warnOnce,
+    );
     const meta = metaText(job, parent, operation);
     const record = meta === null ? payload : { payload, headers: { [META_HEADER]: meta } };
     const block = blocksOf([record], { recordKey: key, headers }, tracing, operation)?.each[0];

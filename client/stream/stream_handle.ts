@@ -24,7 +24,7 @@ import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
 import { trim } from "../publish/trim.ts";
 import type { TrimOptions, TrimResult } from "../publish/trim.ts";
 import { readPage, startOfNewest } from "./stream_page.ts";
-import type { ReadOptions, StreamPage } from "./stream_page.ts";
+import type { PageOptions, StreamPage } from "./stream_page.ts";
 import { offsetAt } from "./time_offsets.ts";
 import type { Producers } from "../publish/idempotent_producer.ts";
 import type { IdempotentProducer, ProducerOptions } from "../publish/producer_types.ts";
@@ -76,7 +76,7 @@ export interface StreamHandle {
    * Reads one page of a durable stream's shard, or with `last` the newest records of all shards.
    * @throws {CursorError} `from` is no longer, or not yet, in the log
    */
-  read(options?: ReadOptions): Promise<StreamPage>;
+  read(options?: PageOptions): Promise<StreamPage>;
   /**
    * Offset of the first record that was appended to `shard`, by default 0, at `time` or later;
    * `null`: none yet. To read all shards from a time, pass it to `subscribe` as `start`.
@@ -251,7 +251,7 @@ export class FelixStream implements StreamHandle {
     return await askDurability(this.#parts, this.#scope.route, options);
   }
 
-  async read(options: ReadOptions = {}): Promise<StreamPage> {
+  async read(options: PageOptions = {}): Promise<StreamPage> {
     this.#parts.core.hooks.optionNames.check("read", options, known.READ);
     const { route } = this.#scope;
     const { shard, last, subjects } = options;

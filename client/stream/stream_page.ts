@@ -16,7 +16,9 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { HistoryStart } from "../subscribe/history_order.ts";
 import type { StreamCheckpoint } from "../subscribe/sharded_types.ts";
 import { checkedFilters } from "../subscribe/subjects.ts";
-import type { Bytes, CallOptions, Offset } from "../types.ts";
+import type { Bytes, CallOptions, Offset, StartPosition } from "../types.ts";
+import { isDate } from "../internal/realm.ts";
+import { endOfShard, startAt } from "./time_offsets.ts";
 
 type ReadContext = LeaderContext & { readonly queries: Queries };
 
@@ -54,6 +56,12 @@ export interface ReadOptions extends CallOptions {
    * Maximum bytes of payloads, keys and headers; the first record is returned whatever its size.
    */
   readonly maxBytes?: number;
+}
+
+/** `ReadOptions`, with every form of `from`. */
+export interface PageOptions extends Omit<ReadOptions, "from"> {
+  /** Where the page begins, as `start` of a subscription; default `"earliest"`. */
+  readonly from?: StartPosition | Date;
 }
 
 /** A record of a stream. */
@@ -112,7 +120,7 @@ export interface StreamPage {
 export async function readPage(
   context: ReadContext,
   route: Route,
-  options: ReadOptions,
+  options: PageOptions,
 ): Promise<StreamPage> {
   const subjects = checkedFilters(options.subjects, "read");
   const leftMs = timeLeft(context, options);
@@ -151,7 +159,7 @@ function refuse(message: string, { resource }: Route): never {
 async function scan(
   context: LeaderContext,
   route: Route,
-  options: ReadOptions,
+  options: PageOptions,
   leftMs: () => number,
   untilMs = Infinity,
 ): Promise<StreamPage> {
@@ -217,7 +225,7 @@ const sizeOf = ({ payload, block }: WireRecord) => payload.length + (block?.leng
 async function chooseNewest(
   context: ReadContext,
   route: Route,
-  options: ReadOptions,
+  options: PageOptions,
   shards: readonly number[] | undefined,
   leftMs: () => number,
   keep = (record: WireRecord) => record,
@@ -276,7 +284,7 @@ async function chooseNewest(
 async function readNewest(
   context: ReadContext,
   route: Route,
-  options: ReadOptions,
+  options: PageOptions,
   leftMs: () => number,
 ): Promise<StreamPage> {
   const { from, maxRecords, shard } = options;
@@ -296,7 +304,7 @@ async function readNewest(
 export async function startOfNewest(
   context: ReadContext,
   route: Route,
-  options: Pick<ReadOptions, "last" | "subjects" | "end" | keyof CallOptions> & { start?: unknown },
+  options: Pick<PageOptions, "last" | "subjects" | "end" | keyof CallOptions> & { start?: unknown },
   shards: readonly number[] | undefined,
 ): Promise<HistoryStart> {
   if ((options.start ?? options.end) !== undefined) refuse("last excludes start and end", route);
@@ -317,9 +325,9 @@ export async function startOfNewest(
 async function readFirst(
   context: LeaderContext,
   route: Route,
-  options: ReadOptions,
+  options: PageOptions,
 ): Promise<StreamPage> {
-  const { from } = options;
+  const from = await offsetOfStart(context, route, options);
   try {
     return await readFrom(context, route, from ?? 0n, options);
   } catch (error) {
@@ -329,11 +337,25 @@ async function readFirst(
   }
 }
 
+/** The offset that `from` stands for; `undefined` for the oldest record. */
+async function offsetOfStart(
+  context: LeaderContext,
+  route: Route,
+  options: PageOptions,
+): Promise<Offset | undefined> {
+  const { from } = options;
+  if (from === "earliest") return undefined;
+  if (from !== "latest" && !isDate(from)) return from;
+  const call = { ...options, shard: namedShard(options, "read") };
+  if (from === "latest") return await endOfShard(context, route, call, "read");
+  return await startAt(context, route, from, call, "read");
+}
+
 async function readFrom(
   context: LeaderContext,
   route: Route,
   from: Offset,
-  options: ReadOptions,
+  options: PageOptions,
 ): Promise<StreamPage> {
   const answer = await ask(context, route, from, options);
   const { records, next_offset: next, log_id: logId, is_end: isEnd } = answer;
@@ -349,7 +371,7 @@ async function ask(
   context: LeaderContext,
   route: Route,
   from: Offset,
-  options: ReadOptions,
+  options: PageOptions,
 ): Promise<StreamRecordsMessage> {
   const operation = "read";
   const { end, subjects, maxRecords = 0, maxBytes = 0 } = options;

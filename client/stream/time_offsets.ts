@@ -36,14 +36,23 @@ export async function startAt(
   time: Date,
   options: CallOptions & { readonly shard: number },
   operation: string,
-  fetchEnd: () => Promise<Offset> = () =>
-    nearestOffset(context, route, BEYOND_ANY_END, options, operation),
+  fetchEnd: () => Promise<Offset> = () => endOfShard(context, route, options, operation),
 ): Promise<Offset> {
   const found = await offsetAt(context, route, time, options, operation);
   if (found !== null) return found;
   // Search again after fetching the end, which may be past a record that has arrived meanwhile.
   const end = await fetchEnd();
   return await offsetAt(context, route, time, options, operation) ?? end;
+}
+
+/** The offset that a shard's next record will have. */
+export function endOfShard(
+  context: LeaderContext,
+  route: Route,
+  options: CallOptions & { readonly shard: number },
+  operation: string,
+): Promise<Offset> {
+  return nearestOffset(context, route, BEYOND_ANY_END, options, operation);
 }
 
 /** The offset nearest to `from` in a shard's range, which the refusal of an empty read names. */

@@ -23,10 +23,9 @@ export function apiOf({ products, events, stages, checkout }: Shop): Hono {
     const load = async () => {
       const product = await findProduct(sku);
       if (product === undefined) throw new HTTPException(404, { message: "no such product" });
-      return JSON.stringify(product);
+      return product;
     };
-    const page = await products.getOrSet(sku, load, { ...LIMIT, ttlMs: PRODUCT_TTL_MS });
-    return c.body(page, 200, { "content-type": "application/json" });
+    return c.json(await products.getOrSet(sku, load, { ...LIMIT, ttlMs: PRODUCT_TTL_MS }));
   });
 
   // The customer chooses the id, so a repeated request places no second order.
@@ -45,8 +44,8 @@ export function apiOf({ products, events, stages, checkout }: Shop): Hono {
     const job = await checkout.job(id).info(LIMIT);
     if (job === null) return c.text("no such order", 404);
     const { records } = await events.read({ ...LIMIT, subjects: [`orders.${id}`], last: 10 });
-    const stage = await stages.getText(`orders.${id}`, LIMIT);
-    return c.json({ state: job.state, stage, history: records.map((record) => record.text()) });
+    const stage = await stages.get(id, LIMIT);
+    return c.json({ state: job.state, stage, history: records.map(({ data }) => data.stage) });
   });
 
   app.post("/orders/:id/approval", async (c) => {

@@ -10,11 +10,12 @@ export const Id = z.string().regex(/^[\w-]{1,64}$/);
 export const Order = z.object({ id: Id, sku: Id, quantity: z.int().min(1).max(100) });
 export type Order = z.infer<typeof Order>;
 
-export interface Product {
-  readonly sku: string;
-  readonly name: string;
-  readonly priceCents: number;
-}
+const Product = z.object({ sku: Id, name: z.string(), priceCents: z.int() });
+export type Product = z.infer<typeof Product>;
+
+const Stage = z.enum(["held", "refused", "charged", "shipped"]);
+const OrderEvent = z.object({ id: Id, stage: Stage });
+export type OrderEvent = z.infer<typeof OrderEvent>;
 
 export type Outcome = "shipped" | "refused";
 
@@ -31,10 +32,10 @@ export function findProduct(sku: string): Promise<Product | undefined> {
 /** The shop's handles. Each is created at its first use, if the token may do that. */
 export function openShop(client: FelixClient) {
   return {
-    products: client.cache("products", { create: { maxBytes: 50_000_000 } }),
-    events: client.stream("order-events", { create: true }),
+    products: client.cache("products", { create: { maxBytes: 50_000_000 }, schema: Product }),
+    events: client.stream("order-events", { create: true, schema: OrderEvent }),
     /** Stands for a table of the shop's database. It has no size limit, so nothing is evicted. */
-    stages: client.cache("order-stages", { create: true }),
+    stages: client.cache("order-stages", { create: true, schema: Stage }),
     checkout: client.queue<Order, Outcome>("checkout", {
       create: { retentionMs: 30 * DAY },
       schema: Order,

@@ -47,7 +47,7 @@ Deno.test("an order that is posted twice is charged once", async () => {
   assertEquals(charged, [8400]);
 
   await using _view = trackStages(shop);
-  while (await shop.stages.getText("orders.order-2") !== "shipped") {
+  while (await shop.stages.get("order-2") !== "shipped") {
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
   const order = await api.request("/orders/order-2");

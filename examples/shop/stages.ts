@@ -7,7 +7,5 @@ import type { Shop } from "./shop.ts";
 /** Keeps the view up to date until the returned worker is stopped. */
 export function trackStages({ events, stages }: Shop): GroupWorker {
   const group = events.group("stages", { ordered: true, subjects: ["orders.*"] });
-  return group.consume(async (event) => {
-    await stages.put(event.subject!, event.payload);
-  });
+  return group.consume(({ data }) => stages.put(data.id, data.stage));
 }

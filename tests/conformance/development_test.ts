@@ -23,6 +23,18 @@ testWithPermissions(
     const { client, admin } = felix;
     const create = { create: true };
 
+    await test.step("the retention of `create` applies only to a new stream", async () => {
+      const limited = { create: { retentionMs: 1500, retentionBytes: 1_000_000 } };
+      await admin.streams.create({ name: "old" });
+      for (const name of ["old", "new"]) await client.stream(name, limited).publish("x");
+      assertEquals((await admin.streams.get("old")).retention.maxAgeSeconds, null);
+      assertEquals((await admin.streams.get("new")).retention, {
+        maxAgeSeconds: 2,
+        maxSizeBytes: 1_000_000,
+      });
+      for (const name of ["old", "new"]) await admin.streams.delete(name);
+    });
+
     await test.step("with `create`, calls await the creation and keep their order", async () => {
       const orders = client.stream("orders", create);
       const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
@@ -171,6 +183,10 @@ testWithPermissions("what the command line creates in dev survives a restart", a
   await whileServing("", async () => {
     await shell.type("felix stream create orders; felix cache create users --shards 2");
     assertEquals(await shell.type("felix pub orders kept"), "0\n");
+    assertMatch(await shell.type("felix cluster status"), /^A single development broker/);
+    await shell.type("felix queue create sms --shards 2; felix job add sms 1");
+    assertMatch(await shell.type("felix queue show sms"), /^waiting +1$[^]*^group +workers$/m);
+    await shell.type("felix queue delete sms --yes");
   });
   await whileServing("--memory", async () => {
     assertMatch(await shell.type("felix stream create brief 2>&1"), /--memory[^]*durable +no/);

@@ -97,14 +97,16 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
   ),
 
   "a job with an unstorable result completes, but result() rejects": onQueue(async (queue) => {
-    const results = [7n, "x".repeat(70_000)];
+    const loop: unknown[] = [];
+    loop.push(loop);
+    const results = [loop, "x".repeat(70_000)];
     const jobs = await queue.addMany(numbers(2));
     await using _worker = queue.work(({ data }) => results[data as number]);
     for (const job of jobs) {
       assertEquals(await codeOf(() => job.result(WAIT)), "job_result_unusable");
       const { state, attempts, resultError } = (await job.info())!;
       assertEquals([state, attempts], ["completed", 1]);
-      assertMatch(resultError!, /BigInt|64 KiB/);
+      assertMatch(resultError!, /circular|64 KiB/);
     }
   }),
 

@@ -186,13 +186,15 @@ testWithPermissions("the CLI lists, drains and promotes jobs, and shows job deta
   const job = await queue.add(1, { id: "a" });
   await using _worker = queue.work(({ attempts }) => {
     if (attempts === 1) throw new Error("bad\x1b[2J", { cause: new Error("root") });
-    return 1n;
+    const loop: unknown[] = [];
+    loop.push(loop);
+    return loop;
   }, { onError: () => ({ nack: { delayMs: 1 } }) });
   await poll(async () => (await job.info())?.state === "completed");
   const shown = await json("job show events a");
   assertEquals([shown.ref, shown.former_id, shown.errors.length], ["0@3", null, 1]);
   assert(shown.added_at <= shown.started_at && shown.started_at <= shown.finished_at);
-  assertMatch(shown.result_error, /BigInt/);
+  assertMatch(shown.result_error, /circular/);
   assertMatch(
     await done(felix, "job show events a"),
     /^attempt 1 failed at .*\n {2}Error: bad\\x1b\[2J\n +at [^]*^ {2}Caused by: Error: root/m,

@@ -79,6 +79,7 @@ import "./subscribe_test.ts";
 import "./test_job_test.ts";
 import "./times_test.ts";
 import "./trim_test.ts";
+import "./typed_values_test.ts";
 import "./user_token_test.ts";
 import "./viewer_test.ts";
 import "./wire_fuzz_test.ts";

@@ -141,10 +141,31 @@ function findingJson({ nodeId, ...finding }: Finding): object {
   return { ...finding, node_id: nodeId };
 }
 
+/** A development broker answers 501 to what only a control plane serves. */
+async function isDevelopmentBroker(
+  options: AdminOptions,
+  { machines }: ClusterState,
+): Promise<boolean> {
+  if (machines.length !== 1 || machines[0]!.member !== "not ready") return false;
+  using admin = new AdminClient(options);
+  return await admin.consensus().then(() => false, (error) => error.status === 501);
+}
+
 /** Prints the state of the cluster. @throws {FelixError} `unhealthy`, after printing */
 export async function showStatus(call: Call): Promise<void> {
   const options = { ...await adminOptions(call, false), timeoutMs: TIMEOUT_MS, retries: 0 };
   const state = await observe(call, options);
+  if (await isDevelopmentBroker(options, state)) {
+    const json = {
+      healthy: true,
+      can_stop_machine: false,
+      machines: [],
+      shards: null,
+      problems: [],
+      notices: [],
+    };
+    return call.printLine(json, "A single development broker is running; it has no cluster.");
+  }
   const { machines, shards, balance } = state;
   const context = call.flags.text("context");
   const { summary, problems, notices, canStopMachine } = verdictOf(

@@ -45,8 +45,12 @@ const PREVIEW_BYTES = 60;
 const BYTES = { encode: (data: unknown) => data as Uint8Array, decode: (data: Uint8Array) => data };
 
 /** The queue that the first argument names. */
-export function queueOf(client: FelixClient, { args, flags }: Call): RawQueue {
-  return client.queue(args[0]!, { codec: BYTES, group: flags.text("group") ?? "workers" });
+export function queueOf(client: FelixClient, call: Call): RawQueue {
+  return client.queue(call.args[0]!, { codec: BYTES, group: groupOf(call) });
+}
+
+export function groupOf({ flags }: Call): string {
+  return flags.text("group") ?? "workers";
 }
 
 /** Returns a job's data: `text`, or all of stdin. @throws {InvalidArgumentError} it is not JSON */

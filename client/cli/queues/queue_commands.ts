@@ -2,12 +2,15 @@
 
 import { NotFoundError } from "../../errors/classes.ts";
 import type { QueueSettings, ScheduleRule } from "../../jobs/queue_types.ts";
+import { doing, showing } from "../admin/command_forms.ts";
+import { CONSISTENCY, SPREAD, spreadOf } from "../admin/settings.ts";
 import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagValues, usageError } from "../flags.ts";
 import {
   GROUP,
+  groupOf,
   JOB_FLAGS,
   jobData,
   jobFields,
@@ -74,6 +77,7 @@ async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> 
     dead_retention_ms: settings.deadRetentionMs,
     claims,
     keep: settings.keep,
+    group: groupOf(call),
   };
   const lines = Object.entries(state).map(([name, value]) => `${name.padEnd(19)}${value ?? "-"}\n`);
   call.print(state, lines.join(""));
@@ -202,6 +206,23 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     examples: ["queue show events"],
     run: (call) => show(call),
   },
+  showing({
+    name: "queue create",
+    takes: "QUEUE",
+    summary: "create a queue's stream; queue list shows it once it has had a job",
+    flags: { ...SPREAD, ...CONSISTENCY },
+    examples: ["queue create mail", "queue create thumbnails --shards 4"],
+    show: (admin, { args, flags }) => admin.streams.create({ name: args[0]!, ...spreadOf(flags) }),
+  }),
+  doing({
+    name: "queue delete",
+    takes: "QUEUE",
+    summary: "delete a queue's stream, with the jobs and schedules of all its groups",
+    examples: ["queue delete mail --yes"],
+    question: ({ args }) => `Delete the stream ${args[0]} with all its jobs and schedules?`,
+    done: "deleted",
+    run: (admin, { args }) => admin.streams.delete(args[0]!),
+  }),
   {
     name: "queue update",
     takes: "QUEUE",

@@ -111,3 +111,6 @@ export interface GroupWorker extends AsyncDisposable {
   /** Counters so far. */
   stats(): WorkerStats;
 }
+
+/** What a handler of `consume` may return. Any value other than a `Verdict` acks the record. */
+export type HandlerResult = void | Verdict | object | number | bigint | boolean | null;

@@ -83,6 +83,8 @@ export const DATA_FORMS: Forms = {
       if (!isBytes(record.payload)) return undefined;
       return {
         ...Object.fromEntries(RECORD_FIELDS.map((name) => [name, record[name]])),
+        // The decoded value of a typed stream, unless it is invalid.
+        data: Object.getOwnPropertyDescriptor(record, "data")?.value,
         time: record.time?.getTime(),
         producerTime: record.producerTime?.getTime(),
       };

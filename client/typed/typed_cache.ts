@@ -1,0 +1,150 @@
+// A cache's handle with typed values, as a layer over the plain one (spec/client.md §21). Rule: the
+// entries of locks, which no schema describes, are never shown.
+
+import { isLeaseKey } from "@felix/wire/internal";
+import { type IterableCacheHandle, TYPED_FEED, type TypedFeed } from "../cache/cache_handle.ts";
+import type { CacheMirror } from "../cache/cache_mirror.ts";
+import type { CacheWatch, WatchItem } from "../cache/watch_types.ts";
+import { guarded } from "../call/call_guard.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import type { TypedCache, TypedMirror, TypedWatch, TypedWatchItem } from "./cache_types.ts";
+import { dataOf, mapped, type Outcome, overlay, type Values, withData } from "./values.ts";
+
+/** How often `getOrSet` replaces an invalid value, which a program of another version may restore. */
+const REPLACEMENTS = 2;
+
+type Decode<Data> = (key: string, value: Uint8Array) => Promise<Outcome<Data>>;
+
+function isInvalid(outcome: Outcome<unknown>): boolean {
+  return "error" in outcome && outcome.error instanceof FelixError &&
+    outcome.error.code === "invalid_data";
+}
+
+export function typedCache<Data>(
+  cache: IterableCacheHandle,
+  values: Values<Data>,
+): TypedCache<Data, unknown> {
+  const decode: Decode<Data> = (key, value) =>
+    values.outcomeOf(value, "cache.get", () => `the value of the key ${JSON.stringify(key)}`);
+  const pairOf = async (
+    [key, value]: [string, Uint8Array],
+  ): Promise<[string, Data]> => [key, dataOf(await decode(key, value))];
+  return overlay(
+    cache,
+    {
+      put: (key, data, options) =>
+        values.write("cache.put", [data], options, ([value]) => cache.put(key, value!, options)),
+      putIf: (key, data, condition, options) =>
+        values.write(
+          "cache.putIf",
+          [data],
+          options,
+          ([value]) => cache.putIf(key, value!, condition, options),
+        ),
+      async get(key, options) {
+        const value = await values.inTurn(() => cache.get(key, options));
+        return value && dataOf(await decode(key, value));
+      },
+      async delete(key, options) {
+        const value = await values.inTurn(() => cache.delete(key, options));
+        const outcome = value && await decode(key, value);
+        return outcome && "data" in outcome ? outcome.data : null;
+      },
+      async entry(key, options) {
+        const entry = await values.inTurn(() => cache.entry(key, options));
+        return entry && withData(entry, await decode(key, entry.value));
+      },
+      async getMany(keys, options) {
+        const found = await values.inTurn(() => cache.getMany(keys, options));
+        return new Map(await Promise.all([...found].map(pairOf)));
+      },
+      getOrSet(key, load, options = {}) {
+        const operation = "cache.getOrSet";
+        const loadBytes = async (signal: AbortSignal): Promise<Uint8Array> =>
+          values.write(operation, [await load(signal)], { signal }, ([value]) => value!);
+        return guarded(operation, options, Infinity, async (guard) => {
+          for (let replaced = 0; replaced <= REPLACEMENTS; replaced++) {
+            const value = await guard.wait(
+              values.inTurn(() => cache.getOrSet(key, loadBytes, options)),
+            );
+            const outcome = await decode(key, value);
+            if (!isInvalid(outcome)) return dataOf(outcome);
+            const entry = await guard.wait(cache.entry(key));
+            if (entry === null || !isInvalid(await decode(key, entry.value))) continue;
+            await guard.wait(cache.deleteIf(key, entry.version, { logId: entry.logId }));
+          }
+          return dataOf(await decode(key, await guard.wait(loadBytes(guard.signal))));
+        });
+      },
+      getText: (key, options) => values.inTurn(() => cache.getText(key, options)),
+      deleteIf: (key, version, options) =>
+        values.inTurn(() => cache.deleteIf(key, version, options)),
+      touch: (key, options) => values.inTurn(() => cache.touch(key, options)),
+      clear: (options) => values.inTurn(() => cache.clear(options)),
+      async keys(options) {
+        const { keys, next } = await cache.keys(options);
+        return { keys: keys.filter((key) => !isLeaseKey(key)), next };
+      },
+      entries: (options) => mapped(cache.entries(options), pairOf),
+      async watch(options) {
+        const feed: TypedFeed = { [TYPED_FEED]: {} };
+        return typedWatch(await cache.watch({ ...options, ...feed }), decode);
+      },
+      async mirror(options) {
+        const outcomes = new WeakMap<Uint8Array, Outcome<Data>>();
+        const prepare = async (key: string, value: Uint8Array) =>
+          outcomes.set(value, await decode(key, value));
+        const feed: TypedFeed = { [TYPED_FEED]: { prepare } };
+        return typedMirror(
+          await cache.mirror({ ...options, ...feed }),
+          (value) => dataOf(outcomes.get(value)!),
+        );
+      },
+    } satisfies Partial<TypedCache<Data, unknown>>,
+  );
+}
+
+function typedWatch<Data>(watch: CacheWatch, decode: Decode<Data>): TypedWatch<Data> {
+  const convert = async (item: WatchItem): Promise<TypedWatchItem<Data>> => {
+    if (item.type !== "change") return item;
+    const outcome: Outcome<Data | null> = item.value === null
+      ? { data: null }
+      : await decode(item.key, item.value);
+    return withData(item, outcome);
+  };
+  return overlay(
+    watch,
+    {
+      next: (options) => watch.next(options).then((item) => item && convert(item)),
+      [Symbol.asyncIterator]: () => mapped(watch, convert),
+    } satisfies Partial<TypedWatch<Data>>,
+  );
+}
+
+function typedMirror<Data>(
+  mirror: CacheMirror,
+  read: (value: Uint8Array) => Data,
+): TypedMirror<Data> {
+  return overlay(
+    mirror,
+    {
+      get(key) {
+        const value = mirror.get(key);
+        return value && read(value);
+      },
+      *entries() {
+        for (const [key, value] of mirror.entries()) yield [key, read(value)];
+      },
+      changes: () =>
+        mapped(mirror.changes(), ({ key, value, previous }) => ({
+          key,
+          get data() {
+            return value && read(value);
+          },
+          get previous() {
+            return previous && read(previous);
+          },
+        })),
+    } satisfies Partial<TypedMirror<Data>>,
+  );
+}

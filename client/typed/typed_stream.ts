@@ -1,0 +1,187 @@
+// A stream's handle with typed values, as a layer over the plain one (spec/client.md §21). Rule:
+// an invalid record is delivered like any other, and only its `data` throws.
+
+import type { GroupHandle } from "../groups/group_types.ts";
+import { refuse } from "../jobs/job_content.ts";
+import type { Batcher } from "../publish/batcher.ts";
+import type { IdempotentProducer } from "../publish/producer_types.ts";
+import type { StreamHandle } from "../stream/stream_handle.ts";
+import type { ShardedSubscription, ShardItem } from "../subscribe/sharded_types.ts";
+import type { Subscription } from "../subscribe/subscription.ts";
+import type * as types from "./stream_types.ts";
+import { mapped, overlay, type Values, withData } from "./values.ts";
+
+interface Stored {
+  readonly payload: Uint8Array;
+  readonly offset: bigint | null;
+  readonly shard?: number;
+}
+
+type Decode<Data> = <Record extends Stored>(
+  record: Record,
+) => Promise<types.WithData<Record, Data>>;
+
+function placeOf({ offset, shard }: Stored): string {
+  if (offset === null) return "a record";
+  return `the record at offset ${offset}${shard === undefined ? "" : ` in shard ${shard}`}`;
+}
+
+function listOf<Item>(items: readonly Item[], operation: string): readonly Item[] {
+  refuse(Array.isArray(items) ? null : "a batch must be an array", operation);
+  return items;
+}
+
+export function typedStream<Data>(
+  stream: StreamHandle,
+  values: Values<Data>,
+): types.TypedStream<Data, unknown> {
+  const decode: Decode<Data> = async (record) =>
+    withData(record, await values.outcomeOf(record.payload, "read", () => placeOf(record)));
+  return overlay(
+    stream,
+    {
+      publish: (data, options) =>
+        values.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
+      async publishBatch(all, options) {
+        const send = (payloads: Uint8Array[]) => stream.publishBatch(payloads, options);
+        return await values.write("publishBatch", listOf(all, "publishBatch"), options, send);
+      },
+      async publishMany(records, options) {
+        const operation = "publishMany";
+        const areWrapped = listOf(records, operation).every((record) => "data" in Object(record));
+        refuse(
+          areWrapped ? null : "each record must be { data }, with any key or subject",
+          operation,
+        );
+        const send = (payloads: Uint8Array[]) =>
+          stream.publishMany(
+            records.map(({ data: _, ...fields }, at) => ({ ...fields, payload: payloads[at]! })),
+            options,
+          );
+        return await values.write(operation, records.map(({ data }) => data), options, send);
+      },
+      commit: (event, options) =>
+        values.write("commit", [event], options, ([payload]) => stream.commit(payload!, options)),
+      async read(options) {
+        const page = await stream.read(options);
+        return { ...page, records: await Promise.all(page.records.map(decode)) };
+      },
+      producer: async (options) => typedProducer(await stream.producer(options), values),
+      batcher: (options) => typedBatcher(stream.batcher(options), values),
+      writable(options) {
+        const writer = stream.writable(options).getWriter();
+        return new WritableStream({
+          write: (data) =>
+            values.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
+          close: () => writer.close(),
+          abort: (reason) => writer.abort(reason),
+        });
+      },
+      subscribe: async (options) => typedSubscription(await stream.subscribe(options), decode),
+      subscribeSharded: async (options) =>
+        typedSharded(await stream.subscribeSharded(options), decode),
+      group: (name, options) => typedGroup(stream.group(name, options), decode),
+    } satisfies Partial<types.TypedStream<Data, unknown>>,
+  );
+}
+
+function typedProducer(
+  producer: IdempotentProducer,
+  values: Values<unknown>,
+): types.TypedProducer<unknown> {
+  const operation = "producer.publish";
+  const close = () => values.inTurn(() => producer.close());
+  return overlay(
+    producer,
+    {
+      publish: (data, options) =>
+        values.write(
+          operation,
+          [data],
+          options,
+          ([payload]) => producer.publish(payload!, options),
+        ),
+      async publishBatch(all, options) {
+        const send = (payloads: Uint8Array[]) => producer.publishBatch(payloads, options);
+        return await values.write(operation, listOf(all, operation), options, send);
+      },
+      async publishBatches(batches, options) {
+        const sizes = listOf(batches, operation).map((batch) => listOf(batch, operation).length);
+        const send = (payloads: Uint8Array[]) =>
+          producer.publishBatches(sizes.map((size) => payloads.splice(0, size)), options);
+        return await values.write(operation, batches.flat(), options, send);
+      },
+      close,
+      [Symbol.asyncDispose]: close,
+    } satisfies Partial<types.TypedProducer<unknown>>,
+  );
+}
+
+function typedBatcher(batcher: Batcher, values: Values<unknown>): types.TypedBatcher<unknown> {
+  return overlay(
+    batcher,
+    {
+      add: (data, key) =>
+        values.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
+      flush: () => values.inTurn(() => batcher.flush()),
+      [Symbol.asyncDispose]: () => values.inTurn(async () => await batcher[Symbol.asyncDispose]()),
+    } satisfies Partial<types.TypedBatcher<unknown>>,
+  );
+}
+
+function typedSubscription<Data>(
+  events: Subscription,
+  decode: Decode<Data>,
+): types.TypedSubscription<Data> {
+  return overlay(
+    events,
+    {
+      next: (options) => events.next(options).then((event) => event && decode(event)),
+      readBatch: async (max, options) =>
+        await Promise.all((await events.readBatch(max, options)).map(decode)),
+      readable: () =>
+        events.readable().pipeThrough(
+          new TransformStream({
+            transform: async (event, out) => out.enqueue(await decode(event)),
+          }),
+        ),
+      [Symbol.asyncIterator]: () => mapped(events, decode),
+    } satisfies Partial<types.TypedSubscription<Data>>,
+  );
+}
+
+function typedSharded<Data>(
+  items: ShardedSubscription,
+  decode: Decode<Data>,
+): types.TypedShardedSubscription<Data> {
+  const convert = async (item: ShardItem): Promise<types.TypedShardItem<Data>> =>
+    item.type === "event" ? { ...item, event: await decode(item.event) } : item;
+  return overlay(
+    items,
+    {
+      next: (options) => items.next(options).then((item) => item && convert(item)),
+      events: () => mapped(items.events(), decode),
+      [Symbol.asyncIterator]: () => mapped(items, convert),
+    } satisfies Partial<types.TypedShardedSubscription<Data>>,
+  );
+}
+
+function typedGroup<Data>(group: GroupHandle, decode: Decode<Data>): types.TypedGroup<Data> {
+  return overlay(
+    group,
+    {
+      poll: async (options) => await Promise.all((await group.poll(options)).map(decode)),
+      readDeadLetters: (options) => mapped(group.readDeadLetters(options), decode),
+      consume(handler, options) {
+        refuse(
+          typeof handler === "function" ? null : "the handler must be a function",
+          "group.consume",
+        );
+        return group.consume(
+          async (claim, context) => handler(await decode(claim), context),
+          options,
+        );
+      },
+    } satisfies Partial<types.TypedGroup<Data>>,
+  );
+}

@@ -1,0 +1,159 @@
+// Streams and caches with a schema or a codec (spec/client.md §21).
+
+import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { FelixError, InvalidArgumentError } from "@felix/client/errors";
+import { z } from "zod";
+import { connectTo } from "../support/dev_client.ts";
+import { poll, sleep } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+import { captureWarnings } from "../support/warnings.ts";
+
+const schema = z.object({ n: z.number() });
+/** Takes `n` milliseconds, and refuses 13. */
+const slowSchema = schema.refine(({ n }) => sleep(n).then(() => n !== 13));
+const INVALID = '{"n":"one"}';
+
+Deno.test("every way to publish stores plain JSON, and every way to read decodes it", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = client.stream("events", { schema });
+  await stream.publish({ n: 0 });
+  await stream.publishBatch([{ n: 1 }]);
+  await stream.publishMany([{ data: { n: 2 }, key: "k" }]);
+  {
+    await using producer = await stream.producer();
+    await producer.publish({ n: 3 });
+    await producer.publishBatches([[{ n: 4 }], [{ n: 5 }]]);
+    await using batcher = stream.batcher();
+    await batcher.add({ n: 6 });
+  }
+  await ReadableStream.from([{ n: 7 }]).pipeTo(stream.writable());
+  await assertRejects(
+    () => stream.publishBatch([{ n: 8 }, { n: "9" } as never]),
+    InvalidArgumentError,
+    "n",
+  );
+
+  const all = Array.from({ length: 8 }, (_, n) => ({ n }));
+  const dataOf = ({ data }: { data: { n: number } }) => data;
+  const { records } = await stream.read();
+  assertEquals(records.map((each) => each.text()), all.map((each) => JSON.stringify(each)));
+  assertEquals(records.map(dataOf), all);
+  const range = { start: "earliest", end: 8n } as const;
+  assertEquals(await Array.fromAsync(await stream.subscribe(range), dataOf), all);
+  assertEquals(await Array.fromAsync((await stream.subscribe(range)).readable(), dataOf), all);
+  assertEquals((await stream.group("g").poll({ maxRecords: 8 })).map(dataOf), all);
+  await using sharded = await stream.subscribeSharded({ start: "earliest" });
+  for await (const event of sharded.events()) return assertEquals(event.data, all[0]);
+});
+
+Deno.test("an invalid record is delivered, and only its data throws", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  await client.stream("events").publishBatch(["no JSON", INVALID, '{"n":1}']);
+  const stream = client.stream("events", { schema });
+  const [first, second, third] = await Array.fromAsync(
+    await stream.subscribe({ start: "earliest", end: 3n }),
+  );
+  assertEquals(assertThrows(() => first!.data, FelixError).code, "invalid_data");
+  assertMatch(assertThrows(() => second!.data, FelixError).message, /offset 1 .*events.* data.n: /);
+  assertEquals([second!.text(), third!.data], [INVALID, { n: 1 }]);
+});
+
+Deno.test("calls keep their order under an asynchronous schema", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = () => client.stream("events", { schema: slowSchema });
+  await Promise.allSettled([40, 13, 20, 0].map((n) => stream().publish({ n })));
+  assertEquals((await stream().read()).records.map(({ data }) => data.n), [40, 20, 0]);
+  const cache = client.cache("sessions", { schema: slowSchema });
+  const [, seen] = await Promise.all([
+    cache.put("k", { n: 30 }),
+    cache.get("k"),
+    cache.delete("k"),
+  ]);
+  assertEquals([seen, await cache.get("k")], [{ n: 30 }, null]);
+});
+
+Deno.test("flush and close wait for a publish that is being validated", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = client.stream("events", { schema: slowSchema });
+  const first = stream.publish({ n: 100 });
+  await client.flush();
+  assertEquals(client.metrics().publish.records, 1n);
+  await Promise.all([first, stream.publish({ n: 100 }), client.close()]);
+});
+
+Deno.test("a typed cache names an invalid value, and getOrSet replaces it", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const cache = client.cache("sessions", { schema });
+  await client.cache("sessions").put("k", INVALID);
+  assertMatch((await assertRejects(() => cache.get("k"), FelixError)).message, /"k".* data.n: /);
+  assertEquals(await cache.getOrSet("k", () => ({ n: 1 })), { n: 1 });
+  const { data, version } = (await cache.entry("k"))!;
+  await cache.putIf("k", { n: data.n + 1 }, version);
+  assertEquals(await cache.getMany(["k", "none"]), new Map([["k", { n: 2 }]]));
+  assertEquals(await cache.delete("k"), { n: 2 });
+});
+
+Deno.test("a typed cache hides the entries of locks", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const cache = client.cache("sessions", { schema: slowSchema });
+  await using watch = await cache.watch({ prefix: "" });
+  await using mirror = await cache.mirror({ prefix: "" });
+  await using _lock = await cache.tryLock("a");
+  await cache.getOrSet("k", () => ({ n: 1 }));
+  const change = await watch.next();
+  assertEquals(change?.type === "change" && [change.key, change.data], ["k", { n: 1 }]);
+  await poll(() => mirror.has("k"));
+  assertEquals([...mirror.entries()], [["k", { n: 1 }]]);
+  assertEquals(await Array.fromAsync(cache.entries()), [["k", { n: 1 }]]);
+  assertEquals((await cache.keys()).keys, ["k"]);
+});
+
+Deno.test("entries goes past the first page of keys, and a codec needs no schema", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const codec = {
+    encode: String,
+    decode: (bytes: Uint8Array) => BigInt(new TextDecoder().decode(bytes)),
+  };
+  const cache = client.cache<bigint>("wide", { codec });
+  const all = Array.from({ length: 1100 }, (_, n): [string, bigint] => [`k${1000 + n}`, BigInt(n)]);
+  await Promise.all([...all, ["other", 0n] as const].map(([key, n]) => cache.put(key, n)));
+  assertEquals(await Array.fromAsync(cache.entries({ prefix: "k" })), all);
+});
+
+Deno.test("read starts wherever a subscription can, and a wrong key is named", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = client.stream("events");
+  await stream.publish("old");
+  await sleep(20);
+  await stream.publish("new");
+  const { records } = await stream.read({ from: "earliest" });
+  assertEquals((await stream.read({ from: records[1]!.time! })).records[0]!.text(), "new");
+  for (const from of ["latest", new Date(Date.now() + 60_000)] as const) {
+    const page = await stream.read({ from });
+    assertEquals([page.records, page.next], [[], 2n]);
+  }
+  const error = await assertRejects(() => stream.publish("x", { key: 7 as never }), FelixError);
+  assertMatch(error.message, /key .*\(7\)/);
+});
+
+Deno.test("what JSON loses causes one warning, and a result keeps its bigints", async () => {
+  using warnings = captureWarnings(/JSON does not preserve Set/, /decimal text/);
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events");
+  await queue.add({ empty: {}, none: null, at: new Date() });
+  assertEquals(warnings.texts, []);
+  await queue.add({ tags: new Set([1]) });
+  const job = await queue.add({ tags: new Set([2]) });
+  await using _worker = queue.work(() => ({ offset: 7n }));
+  assertEquals(await job.result(), { offset: "7" });
+  assertEquals(warnings.texts.length, 2);
+});
