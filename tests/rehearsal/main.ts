@@ -64,7 +64,7 @@ async function judge({ name }: Row, attempt: () => Promise<Try>): Promise<boolea
 async function rehearse(builds: readonly Build[], condition: Condition, rows: readonly Row[]) {
   await using stack = new AsyncDisposableStack();
   const oldest = builds.at(-1)!;
-  const programs = rows.filter((row) => canRun(oldest, row)).map(({ program }) => program);
+  const programs = rows.map(({ program }) => program);
   const history = { build: oldest, programs };
   const stages = await all(builds.map((build) => setUp(stack, build, condition, history)));
   const results: boolean[] = [];
@@ -88,7 +88,9 @@ const versions = builds.map(({ version }) => version).join("/");
 printLine(`Each cell is ${versions}`, Object.values(MEASURES).map(({ title }) => title));
 const results: boolean[] = [];
 for (const [name, condition] of Object.entries(CONDITIONS)) {
-  const rows = ROWS.filter((row) => row.condition === name && isChosen(row));
+  const rows = ROWS.filter((row) => row.condition === name && isChosen(row))
+    // An upgraded server is not finalized, so it has only the features of the oldest build.
+    .filter((row) => !condition.isUpgrade || canRun(builds.at(-1)!, row));
   if (rows.length === 0) continue;
   if (condition.isUpgrade && cannotMount) print(`${name}: skipped, since its container needs root`);
   else results.push(...await rehearse(builds, condition, rows));
