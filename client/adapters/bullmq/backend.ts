@@ -28,7 +28,8 @@ import {
 } from "../bullmq_flows/children.ts";
 import { Flows } from "../bullmq_flows/flows.ts";
 import { JobChanges } from "./job_changes.ts";
-import { deduplicatedId, headerOf, idOf, jsonOf, notesOf, stateOf } from "./job_format.ts";
+import { deduplicatedId, headerOf, idOf, jsonOf, notesIn, stateOf } from "./job_format.ts";
+import { withLargeResult } from "./large_results.ts";
 import { hasLateChildren } from "./job_format.ts";
 import { Lists } from "./lists.ts";
 import { Outcomes } from "./outcomes.ts";
@@ -369,7 +370,7 @@ export class Backend {
   // One job.
 
   async getJobData(id: string): Promise<object | undefined> {
-    const entry = await this.#queue.existing(id);
+    const entry = await withLargeResult(this.#queue, await this.#queue.existing(id));
     return entry && jsonOf(entry);
   }
 
@@ -384,8 +385,9 @@ export class Backend {
   async isFinished(id: string, withValue = false): Promise<number | [number, string]> {
     // Before the lookup, so that the job's last event cannot come between the two.
     if (withValue) this.#queue.awaited.add(id);
+    const find = async () => withLargeResult(this.#queue, await this.#queue.find(id));
     // BullMQ leaves a rejection unhandled, which would end the process.
-    const entry = await this.#outlast(() => this.#queue.find(id)).catch((error) => {
+    const entry = await this.#outlast(find).catch((error) => {
       if (!this.closing) throw error;
       return undefined;
     });
@@ -433,7 +435,7 @@ export class Backend {
     end: number,
     isAscending: boolean,
   ): Promise<{ logs: string[]; count: number }> {
-    const { logs } = notesOf((await this.#queue.existing(id))?.progress);
+    const { logs } = notesIn(await this.#queue.existing(id) ?? {});
     const lines = logs.map(([, , line]) => String(line));
     return {
       logs: rangeOf(isAscending ? lines : lines.reverse(), start, end),

@@ -6,7 +6,8 @@ import type { JobChange, JobEntry } from "@felix/wire";
 import { guarded, outlast } from "../../call/call_guard.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import type { JobJson } from "./bullmq_types.ts";
-import { headerOf, isPrioritized, jsonOf, notesOf, stateOf } from "./job_format.ts";
+import { headerOf, isPrioritized, jsonOf, notesIn, notesOf, stateOf } from "./job_format.ts";
+import { withLargeResult } from "./large_results.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** Maximum unfinished jobs whose last state is remembered. */
@@ -126,6 +127,7 @@ export class Events {
       await this.#queue.ask("deno.job_get", { ...reference, wait_ms: RESULT_MS });
       entry = await this.#queue.entry(reference);
     }
+    if (isCompleted) entry = await withLargeResult(this.#queue, entry);
     return entry && jobOf({ ...id !== undefined && { id }, ...entry });
   }
 
@@ -133,7 +135,10 @@ export class Events {
   async #missed(): Promise<(readonly [Change, Job])[]> {
     const active = [...this.#seen].filter(([, { state }]) => state === "active").map(([id]) => id);
     const ids = [...new Set([...this.#queue.awaited, ...active])];
-    const entries = await mapBounded(ids, (id) => this.#queue.find(id));
+    const entries = await mapBounded(
+      ids,
+      async (id) => withLargeResult(this.#queue, await this.#queue.find(id)),
+    );
     return entries.flatMap((entry) => {
       const state = entry?.removed ? "completed" : entry?.state;
       const hasFailed = state === "dead" || (state === "cancelled" && entry!.errors !== undefined);
@@ -171,9 +176,13 @@ export class Events {
       case "delayed": {
         if (job.waits !== undefined && (isNew || job.waits || !opts.delay)) {
           // A parent may be written again while it waits, and is a timer for a moment afterwards.
-          see("waiting-children");
+          const data = job.timerProgress;
+          see("waiting-children", data);
           const isAdded = isNew && timestamp >= this.#startMs;
-          return isAdded ? [...added, ["waiting-children", { jobId }]] : [];
+          const progress: Event[] = data && data !== seen?.progress
+            ? [["progress", { jobId, data }]]
+            : [];
+          return isAdded ? [...added, ["waiting-children", { jobId }], ...progress] : progress;
         }
         if (jobId !== felixId) this.#timers.set(felixId, jobId);
         const removed: Event[] = timer !== jobId && this.#seen.delete(timer!)
@@ -242,6 +251,8 @@ interface Job {
   readonly waitsIn: "wait" | "prioritized";
   /** Its progress as JSON, if it has reported any. */
   readonly progress: string | undefined;
+  /** Likewise, of a parent before its start. */
+  readonly timerProgress: string | undefined;
   readonly firstFailedMs: number;
   /** Whether a rule may have removed it, which BullMQ does not report. */
   readonly hasEnded: boolean;
@@ -262,6 +273,7 @@ function jobOf(entry: JobEntry): Job {
     isNative: header.isNative === true,
     waitsIn: isPrioritized(entry) ? "prioritized" : "wait",
     progress: JSON.stringify(notesOf(entry.progress).progress),
+    timerProgress: JSON.stringify(notesIn({}, header).progress),
     firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),
     hasEnded: entry.removed === true || hasFailed,
   };

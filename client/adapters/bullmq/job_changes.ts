@@ -8,7 +8,8 @@ import { encodeProgress } from "../../jobs/step_format.ts";
 import { jobContent, untilFired } from "./adds.ts";
 import { ErrorCode, jobError, refuseAndWarn, unsupported } from "./bullmq_types.ts";
 import { partsOf, payloadOf } from "../bullmq_flows/flow_format.ts";
-import { headerOf, jsonOf, type Notes, notesOf, stateOf } from "./job_format.ts";
+import { rewrite } from "../bullmq_flows/parent_timer.ts";
+import { headerOf, jsonOf, type Notes, notesIn, stateOf } from "./job_format.ts";
 import { type Held, recordOf, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** A broker of 0.5.0 replaces unconditionally, so a job that is due this soon might run twice. */
@@ -35,11 +36,18 @@ export class JobChanges {
     const held = this.#queue.held.get(id)?.at(-1);
     return this.#inTurn(id, async () => {
       if (held !== undefined) return await this.write(held, change);
-      const entry = await this.#existing(id, command);
-      if (entry.state === "delayed") {
-        unsupported(`${command} on a ${stateOf(entry)} job`, "wait until it is due");
+      for (;;) {
+        const entry = await this.#existing(id, command);
+        if (entry.state !== "delayed") return await this.#write(entry, { notes: entry }, change);
+        if (headerOf(entry.block).waits === undefined) {
+          unsupported(`${command} on a delayed job`, "wait until it is due");
+        }
+        const notes = notesIn(entry);
+        change(notes);
+        const due = { at: Number(entry.due_ms) };
+        const changes = { notes: fromUtf8(encodeNotes(notes)) };
+        if (await rewrite(this.#queue, entry, fromUtf8(entry.payload!), due, changes)) return notes;
       }
-      return await this.#write(entry, { notes: entry }, change);
     });
   }
 
@@ -162,21 +170,16 @@ export class JobChanges {
 
   /** Applies `change` to the entry in `seen`, or to a newer one that another process has stored. */
   async #write(
-    job: Pick<JobEntry, "offset" | "origin">,
+    job: Pick<JobEntry, "offset" | "origin" | "block">,
     seen: Pick<Held, "notes">,
     change: Change,
     outlast: Outlast = (call) => call(),
   ): Promise<Notes> {
     for (;;) {
-      const notes = notesOf(seen.notes.progress);
+      const notes = notesIn({ progress: seen.notes.progress, block: job.block });
       change(notes);
       const apart = await this.#takeLargeData(notes);
-      const progress = encodeProgress(notes);
-      const isTooLarge = progress.length > JOB_LIMITS.progressBytes;
-      refuseAndWarn(
-        isTooLarge ? "a job's progress entry takes over 64 KiB" : null,
-        "job.report",
-      );
+      const progress = encodeNotes(notes);
       const { progress_version = 0n } = seen.notes;
       const body = {
         ...referenceOf(job),
@@ -210,4 +213,11 @@ export class JobChanges {
     this.#last.set(id, ended);
     return result;
   }
+}
+
+function encodeNotes(notes: Notes): Uint8Array {
+  const progress = encodeProgress(notes);
+  const isTooLarge = progress.length > JOB_LIMITS.progressBytes;
+  refuseAndWarn(isTooLarge ? "a job's progress entry takes over 64 KiB" : null, "job.report");
+  return progress;
 }

@@ -2,7 +2,7 @@
 // write a header and any worker an error, so what is malformed counts as absent.
 
 import { JOB_LIMITS, type JobEntry, POSITION_ID } from "@felix/wire";
-import { fromUtf8 } from "../../internal/bytes.ts";
+import { fromUtf8, toBytes } from "../../internal/bytes.ts";
 import { storedBlock } from "../../internal/stored_block.ts";
 import { positionId } from "../../jobs/job_handle.ts";
 import { META_HEADER, parseMeta } from "../../jobs/job_meta.ts";
@@ -51,6 +51,8 @@ export interface Header {
   readonly isUrgent?: boolean | undefined;
   /** The reason with which a parent fails at its first start. */
   readonly failure?: string | undefined;
+  /** Of a parent: the progress entry that it got while it was a timer. */
+  readonly notes?: string | undefined;
 }
 
 /** A progress entry, with what else may change about a job. */
@@ -218,6 +220,13 @@ export function notesOf(progress: Uint8Array | undefined): Notes {
   return decodeProgress(progress);
 }
 
+/** A job's progress entry, or else the one in its header. */
+export function notesIn({ progress, block }: Entry, header?: Header): Notes {
+  if (progress?.length) return notesOf(progress);
+  const { notes } = header ?? headerOf(block);
+  return notesOf(typeof notes === "string" ? toBytes(notes, "job.report") : undefined);
+}
+
 /** See `Notes.isParent`. */
 export function hasLateChildren({ progress }: Entry): boolean {
   return progress !== undefined && notesOf(progress).isParent === true;
@@ -256,7 +265,7 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
     scheduler,
     timestamp = Number((entry.has_tick_id ? entry.tick_ms : entry.added_ms) ?? Date.now()),
   } = header;
-  const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesOf(entry.progress);
+  const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesIn(entry, header);
   const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
   const last = failures.at(-1);
   const isDead = state === "dead";

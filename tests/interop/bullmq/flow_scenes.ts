@@ -254,4 +254,44 @@ async function waitingFlows(stage: Stage, random: Random): Promise<unknown> {
 
 const growingFlows = (stage: Stage, random: Random) => steppedFlows(stage, random, true);
 
-export const FLOW_SCENES = { steppedFlows, growingFlows, waitingFlows, runningFlows, drainedFlows };
+/** Children write their waiting parent's progress and log, and the parent has a large result. */
+async function reportingFlows(stage: Stage, random: Random): Promise<unknown> {
+  await using other = stage.other();
+  const events = await stage.events();
+  const shown = new Set();
+  events.on("progress", ({ data }: Untyped) => shown.add(data));
+  const children = Array.from(
+    { length: 12 },
+    (_, at) => ({ name: `${at}`, queueName: other.name }),
+  );
+  const opts = { removeOnComplete: random.chance(0.5) };
+  const { job } = await stage.producer().add({
+    name: "book",
+    queueName: stage.name,
+    opts,
+    children,
+  });
+  const finished = job.waitUntilFinished(events);
+  other.worker(async ({ name }) => {
+    await (await stage.queue.getJob(job.id)).log(name);
+    await job.updateProgress(50);
+  }, { concurrency: 4 });
+  await poll(() => shown.has(50));
+  const seen: unknown[] = [];
+  stage.worker(async (book) => {
+    await book.log("bound");
+    seen.push(book.progress, (await stage.queue.getJobLogs(job.id)).logs.sort());
+    return "é".repeat(100_000);
+  });
+  seen.push((await finished).length);
+  return [seen, (await stage.queue.getCompleted()).map((each: Untyped) => each.returnvalue.length)];
+}
+
+export const FLOW_SCENES = {
+  reportingFlows,
+  steppedFlows,
+  growingFlows,
+  waitingFlows,
+  runningFlows,
+  drainedFlows,
+};

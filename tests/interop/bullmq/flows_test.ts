@@ -94,7 +94,6 @@ async function testFlows(test: Deno.TestContext, hasTables: boolean) {
       "jobId leaf": bulk(flow({ jobId: "leaf" })),
       "jobId root": bulk(flow({}, { jobId: "root" })),
       "7 MB": bulk({ ...flow(), data: "x".repeat(7_000_000) }),
-      updateProgress: () => job.updateProgress(1),
     };
     for (const [name, call] of Object.entries(calls)) {
       await assertRejects(call, UnsupportedError, name);
