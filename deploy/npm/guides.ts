@@ -25,6 +25,7 @@ export const SERVER_PAGES: readonly string[] = [
   "metrics",
   "operations",
   "performance",
+  "production",
   "quotas",
   "sizing",
   "standalone",
