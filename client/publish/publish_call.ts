@@ -6,6 +6,7 @@ import type { Call, CallWork } from "../call/call.ts";
 import type { Effect } from "../call/retry_policy.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
+import type { LaneRecovery } from "./lane_recovery.ts";
 import type { RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
 
@@ -15,6 +16,8 @@ const HEADER_BYTES = 12;
 export interface CallLane {
   /** The last quota rejection, and the monotonic time until which publishes fail unsent. */
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
+  /** Set from a failure in an outage until the shard answers again. */
+  recovery: LaneRecovery<PublishCall> | null;
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
@@ -62,6 +65,10 @@ export class PublishWork implements CallWork, BudgetWaiter {
   lane: CallLane | null = null;
   /** Whether the publish's bytes currently count against the client's limit on bytes in flight. */
   holdsBytes = false;
+  /** The position of the call among those of its client. */
+  sequence = 0;
+  /** When its back-off ends, on the monotonic clock, if it waits behind another call. */
+  retryAtMs = 0;
   readonly #admitted: (work: PublishWork) => void;
 
   /** Describes one publish; `admitted` is called when its wait for byte budget is over. */

@@ -36,6 +36,7 @@ export class PublishLane implements CallLane {
   /** Number of calls handed to the publish stream that it has not settled yet. */
   outstanding = 0;
   overQuota: CallLane["overQuota"] = null;
+  recovery: CallLane["recovery"] = null;
   readonly #host: LaneHost;
   readonly #queue: Deque<PublishCall> = new Deque();
   #writer: PublishWriter | null = null;
@@ -54,6 +55,7 @@ export class PublishLane implements CallLane {
 
   /** Sends a call, or queues it until there is a publish stream to send it on. */
   enqueue(call: PublishCall): void {
+    if (this.recovery?.holds(call)) return;
     const writer = this.#writer;
     if (writer !== null && this.#queue.size === 0 && this.#fits(writer)) {
       this.outstanding++;
@@ -86,15 +88,16 @@ export class PublishLane implements CallLane {
     if (this.#writer === writer) this.#writer = null;
   }
 
-  /** Calls that wait for a publish stream. */
+  /** Calls that wait for a publish stream, or for the end of an outage. */
   get waiting(): Iterable<PublishCall> {
-    return this.#queue;
+    return this.recovery === null ? this.#queue : [...this.#queue, ...this.recovery.held];
   }
 
   /** Fails the waiting calls and stops requesting publish streams. */
   close(error: FelixError): void {
     this.#closedWith = error;
     this.#stopRetry?.();
+    for (const call of this.recovery?.held ?? []) call.fail(error);
     this.#failQueued(error);
   }
 
@@ -146,7 +149,7 @@ export class PublishLane implements CallLane {
   #drainTo(writer: PublishWriter): void {
     this.#draining = true;
     for (let call = this.#queue.shift(); call !== undefined; call = this.#queue.shift()) {
-      if (call.state === "done") continue;
+      if (call.state === "done" || this.recovery?.holds(call)) continue;
       this.outstanding++;
       writer.send(call);
     }

@@ -12,13 +12,15 @@ import type { BrokerSet } from "../connection/broker_set.ts";
 import { asFelixError } from "../connection/retrier.ts";
 import { microtask } from "../internal/microtask.ts";
 import { Call } from "../call/call.ts";
+import { isOutage } from "../call/retry_policy.ts";
 import { lostAnswer } from "../connection/unanswered.ts";
 import { nextAttempt } from "../routing/next_attempt.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { BrokerWriters } from "./broker_writers.ts";
+import { LaneRecovery } from "./lane_recovery.ts";
 import { PublishWork } from "./publish_call.ts";
-import type { PublishCall, PublishRequest, PublishScope } from "./publish_call.ts";
+import type { CallLane, PublishCall, PublishRequest, PublishScope } from "./publish_call.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import { FRAME_TOO_LARGE, shedTrace } from "./publish_frame.ts";
 import { PublishLane } from "./publish_lane.ts";
@@ -41,6 +43,8 @@ export class Publisher implements LaneHost, WriterHost {
   readonly budget: ByteBudget;
   readonly #waitingForBytes = new Map<PublishWork, PublishCall>();
   readonly #backingOff = new Set<PublishCall>();
+  /** The lanes that are in an outage, by their probe. */
+  readonly #probed = new Map<PublishCall, CallLane>();
   readonly #scopes = new Map<string, PublishScope>();
   readonly #writers = new Map<Broker, BrokerWriters>();
   readonly #seed: number;
@@ -51,6 +55,7 @@ export class Publisher implements LaneHost, WriterHost {
     this.#enqueue(call);
   };
   #turn = 0;
+  #sequence = 0;
   #active = 0;
   #unackedActive = 0;
   #idle: { done: () => void; unackedOnly: boolean }[] = [];
@@ -99,6 +104,7 @@ export class Publisher implements LaneHost, WriterHost {
     if (work.frameBytes > settings.maxFrameBytes || (work.key?.length ?? 0) > 0xffff) {
       return Promise.reject(this.#tooLarge(work));
     }
+    work.sequence = this.#sequence++;
     const timeoutMs = settings.requestTimeoutMs;
     const call = new Call(work, options, timeoutMs, clock.now(), this.#settled, this.#core.hooks);
     counters.publish.requests++;
@@ -172,6 +178,7 @@ export class Publisher implements LaneHost, WriterHost {
     }
     counters.publish.acked++;
     if (owner !== undefined) this.#forwarded(call, broker, owner);
+    if (this.#probed.size > 0) this.#recovered(call);
     call.succeed(resultOf(call, answer.offset, broker, owner !== undefined));
   }
 
@@ -240,6 +247,7 @@ export class Publisher implements LaneHost, WriterHost {
     const target = { routes: this.#routes, route: lane.scope.route, ledShard: null };
     const retried: PublishCall[] = [];
     let delayMs = 0;
+    this.#failHeld(lane, error);
     for (const call of calls) {
       call.attempts++;
       const next = nextAttempt(this.#core, call, target, error);
@@ -299,12 +307,69 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   #failed(call: PublishCall, error: FelixError): void {
-    const { scope: { route }, viaOwner, shard } = call.work.lane!;
+    const lane = call.work.lane!;
+    const { scope: { route }, viaOwner, shard } = lane;
     const ledShard = viaOwner ? shard : null;
     const target = { routes: this.#routes, route, ledShard, isForwarded: true };
     const next = nextAttempt(this.#core, call, target, error);
+    const isOwn = !isOutage(error) && !error.outcomeUnknown;
+    const isRerouted = "afterMs" in next && next.afterMs === null;
+    if (isOwn) this.#recovered(call);
+    else if (lane.recovery?.probe === call && !error.outcomeUnknown && !isRerouted) {
+      this.#failHeld(lane, error);
+    }
     if ("reject" in next) this.reject(call, next.reject);
-    else this.#later(call, next.afterMs);
+    else if (isOwn || !this.#waitsForProbe(call, lane)) this.#later(call, next.afterMs);
+    else call.work.retryAtMs = monotonicMs() + (next.afterMs ?? 0);
+  }
+
+  /** Holds back a call that has failed in an outage, unless it is or becomes a probe. */
+  #waitsForProbe(call: PublishCall, lane: CallLane): boolean {
+    if (this.#core.settings.pools.roundRobin || call.isDone || this.#probed.has(call)) return false;
+    if (lane.recovery !== null) {
+      call.state = "waiting";
+      return lane.recovery.holds(call);
+    }
+    lane.recovery = new LaneRecovery(call);
+    this.#probed.set(call, lane);
+    return false;
+  }
+
+  /** Counts a probe's failure for the calls behind it too, so that each ends by its own limits. */
+  #failHeld({ recovery }: CallLane, error: FelixError): void {
+    const nowMs = monotonicMs();
+    for (const call of recovery?.held ?? []) {
+      if (nowMs < call.work.retryAtMs) continue;
+      call.attempts++;
+      const next = nextAttempt(this.#core, call, null, error);
+      if ("reject" in next) this.reject(call, next.reject);
+      else call.work.retryAtMs = nowMs + (next.afterMs ?? 0);
+    }
+  }
+
+  /** Sends the calls that have waited for `probe`, if it is one. */
+  #recovered(probe: PublishCall): void {
+    const lane = this.#probed.get(probe);
+    if (lane === undefined) return;
+    const calls = lane.recovery!.inCallOrder();
+    this.#probed.delete(probe);
+    lane.recovery = null;
+    for (const call of calls) if (!call.isDone) this.#enqueue(call);
+  }
+
+  /** Takes a call that has ended out of its lane's recovery, and replaces it if it was the probe. */
+  #leaveRecovery(call: PublishCall): void {
+    call.work.lane?.recovery?.held.delete(call);
+    const lane = this.#probed.get(call);
+    if (lane === undefined) return;
+    this.#probed.delete(call);
+    // Many calls may end in one sweep, so choose afterwards.
+    microtask(() => {
+      const recovery = lane.recovery!;
+      if (!recovery.promote()) return void (lane.recovery = null);
+      this.#probed.set(recovery.probe, lane);
+      this.#later(recovery.probe, Math.max(0, recovery.probe.work.retryAtMs - monotonicMs()));
+    });
   }
 
   #later(call: PublishCall, delayMs: number | null): void {
@@ -321,6 +386,7 @@ export class Publisher implements LaneHost, WriterHost {
     this.#active--;
     if (work.ack === 0) this.#unackedActive--;
     this.#backingOff.delete(call);
+    if (work.lane?.recovery || this.#probed.size > 0) this.#leaveRecovery(call);
     if (!work.holdsBytes && this.#waitingForBytes.delete(work)) this.budget.cancel(work);
     if (work.holdsBytes) {
       work.holdsBytes = false;

@@ -1,0 +1,80 @@
+// The order of publishes through an outage of their shard (spec/client.md §13.2).
+
+import { assert, assertEquals } from "@std/assert";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
+import { connectTo } from "../testing/fixture.ts";
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+const codeOf = (call: Promise<unknown>) =>
+  call.then(() => "ok", (error) => error.code ?? "aborted");
+
+/** A broker that refuses each publish for which `refusal` returns a code. */
+function refusing(refusal: () => string | false) {
+  return ScriptedBroker.start({
+    publish(stream, { requestId }) {
+      const code = refusal();
+      if (code) stream.refusePublish(requestId, code, "retry_after", { retryAfterMs: 100n });
+      return code !== false;
+    },
+  });
+}
+
+test("publishes keep their order through an outage, although the earliest give up", async () => {
+  let isDown = true;
+  await using broker = await refusing(() => isDown && "shard_unavailable");
+  await using client = await connectTo(broker, { reconnect: {} });
+  const stream = client.stream("orders");
+  const stop = new AbortController();
+  const early = [{ timeoutMs: 500 }, { signal: stop.signal }].map((limit) =>
+    codeOf(stream.publish("x", limit))
+  );
+  const calls = [];
+  for (let at = 0; at < 200; at++) {
+    calls.push(stream.publish(`${at}`));
+    await sleep(20);
+    if (at === 100) stop.abort(new Error("stopped"));
+    isDown = at < 150;
+  }
+  assertEquals((await Promise.all(calls)).map(({ offset }) => Number(offset)), [...calls.keys()]);
+  assert(!(await Promise.all(early)).includes("ok"));
+  assertEquals(client.metrics().publish.inflightBytes, 0);
+});
+
+test("a call behind a retried one ends by its own limits, or with the client", async () => {
+  await using broker = await refusing(() => "shard_unavailable");
+  const client = await connectTo(broker, { reconnect: {} });
+  const stream = client.stream("orders");
+  const calls = [codeOf(stream.publish("first"))];
+  await sleep(500);
+  calls.push(codeOf(stream.publish("second")));
+  assertEquals(await codeOf(stream.publish("x", { retrySafe: false })), "shard_unavailable");
+  assert(await codeOf(stream.publish("x", { timeoutMs: 10 })) !== "ok");
+  await client.close({ drainMs: 0 });
+  assertEquals(await Promise.all(calls), ["closed", "closed"]);
+});
+
+test("a call that is refused for a reason of its own holds back no other", async () => {
+  const codes = ["shard_unavailable", "overloaded"];
+  await using broker = await refusing(() => codes.shift() ?? false);
+  await using client = await connectTo(broker, { reconnect: {} });
+  const first = client.stream("orders").publish("first");
+  while (codes.length === 2) await sleep(5);
+  await sleep(5);
+  assertEquals((await client.stream("orders").publish("second")).offset, 0n);
+  assertEquals((await first).offset, 1n);
+});
+
+test("the failures of earlier calls do not shorten a call's back-offs", async () => {
+  await using broker = await refusing(() => "shard_unavailable");
+  await using client = await connectTo(broker, { reconnect: { attempts: 4, backoffMs: 1 } });
+  const lives = [];
+  for (let at = 0; at < 20; at++) {
+    const startMs = performance.now();
+    lives.push(
+      codeOf(client.stream("orders").publish("x")).then(() => performance.now() - startMs),
+    );
+    await sleep(30);
+  }
+  assertEquals((await Promise.all(lives)).filter((ms) => ms < 300 || ms > 800), []);
+});
