@@ -7,7 +7,17 @@ import type { Machines } from "../../support/clusters/machines.ts";
 import { poll } from "../../support/poll.ts";
 import { Child } from "../child.ts";
 import { linesOf, sendLine } from "../worker.ts";
-import { CONCURRENCY, DATA, jobLoad, nothing, queueNames, rateOf, ROWS, VALUE } from "./rows.ts";
+import {
+  anyKey,
+  CONCURRENCY,
+  DATA,
+  jobLoad,
+  nothing,
+  queueNames,
+  rateOf,
+  ROWS,
+  VALUE,
+} from "./rows.ts";
 import type { Load, Row, System } from "./rows.ts";
 
 type Support =
@@ -70,6 +80,9 @@ async function prepare(client: FelixClient, create: boolean, row: Row): Promise<
   const cache = client.cache("sessions", { create });
   if (row.kind === "lock") {
     return { call: (at) => cache.withLock(`lock-${at}`, () => {}), [Symbol.asyncDispose]: nothing };
+  }
+  if (row.kind === "put") {
+    return { call: () => cache.put(anyKey(), VALUE), [Symbol.asyncDispose]: nothing };
   }
   if (row.kind === "get") {
     await cache.put("key", VALUE);

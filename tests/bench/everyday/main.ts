@@ -16,7 +16,7 @@ import { readCommandLine } from "../runner.ts";
 import { median } from "../statistics.ts";
 import { startBareServers } from "./bare_client.ts";
 import { startFelix, startOtherFelix } from "./felix.ts";
-import { oneRedis, replicatedValkey } from "./redis.ts";
+import { oneRedis, replicatedValkey, volatileRedis } from "./redis.ts";
 import { DATA, jobLoad, nothing, queueNames, rateOf, ROWS, VALUE } from "./rows.ts";
 import type { Load, Row, System } from "./rows.ts";
 
@@ -62,7 +62,7 @@ async function nats(resources: AsyncDisposableStack): Promise<System[]> {
 async function bare(resources: AsyncDisposableStack, servers: number): Promise<System> {
   const { add, get } = await startBareServers(resources, servers);
   return ["Bare", ({ kind, queues }) => {
-    if (kind === "work" || kind === "lock") return Promise.resolve(null);
+    if (kind !== "add" && kind !== "get") return Promise.resolve(null);
     const call = kind === "get" ? get : (caller: number) => add(caller % queues, DATA);
     return Promise.resolve({ call, [Symbol.asyncDispose]: nothing });
   }];
@@ -129,7 +129,7 @@ for (const servers of [1, 3]) {
     ...beside === undefined ? [] : [await startOtherFelix(resources, servers, "Beside", beside)],
     ...await oneRedis(resources, false),
     ...servers === 1
-      ? await oneRedis(resources, true)
+      ? [...await oneRedis(resources, true), ...await volatileRedis(resources)]
       : [...await replicatedValkey(resources), ...await nats(resources)],
     await bare(resources, servers),
   ];

@@ -7,8 +7,8 @@ import { provideCertificates } from "../../support/certificates.ts";
 import { poll } from "../../support/poll.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { startRedis } from "../load/peer_servers.ts";
-import { CONCURRENCY, DATA, jobLoad, nothing, queueNames, VALUE } from "./rows.ts";
-import type { Row, System } from "./rows.ts";
+import { anyKey, CONCURRENCY, DATA, jobLoad, nothing, queueNames, VALUE } from "./rows.ts";
+import type { Load, Row, System } from "./rows.ts";
 
 async function start(resources: AsyncDisposableStack, program: string, hasTls: boolean) {
   const { path } = resources.use(await temporaryFolder("felix-bench-"));
@@ -46,6 +46,7 @@ export async function oneRedis(
       const call = async (at: number) => await (await locks.lock(`lock-${at}`, 15_000)).unlock();
       return { call, [Symbol.asyncDispose]: nothing };
     }
+    if (row.kind === "put") return putsOn(connection);
     if (row.kind === "get") {
       await connection.set("key", VALUE);
       return { call: () => connection.get("key"), [Symbol.asyncDispose]: nothing };
@@ -53,6 +54,21 @@ export async function oneRedis(
     const queues = queueNames(row).map((name) => new Queue(name, { connection }));
     return jobLoad(row, (at) => queues[at]!.add("job", DATA), workerOn(connection, row));
   }]];
+}
+
+/** One Redis as it is usually run for a cache: without TLS, and without a file. */
+export async function volatileRedis(resources: AsyncDisposableStack): Promise<System[]> {
+  const server = await start(resources, "redis-server", false);
+  if (server === null) return [];
+  await server.connection.config("SET", "appendonly", "no");
+  return [[
+    "No fsync",
+    ({ kind }) => Promise.resolve(kind === "put" ? putsOn(server.connection) : null),
+  ]];
+}
+
+function putsOn(connection: Redis): Load {
+  return { call: () => connection.set(anyKey(), VALUE), [Symbol.asyncDispose]: nothing };
 }
 
 /**

@@ -6,7 +6,7 @@ export interface Row {
   readonly name: string;
   readonly servers: 1 | 3;
   /** The operation measured. With `work`, workers also drain the queues, and handled jobs count. */
-  readonly kind: "add" | "work" | "get" | "lock";
+  readonly kind: "add" | "work" | "get" | "put" | "lock";
   readonly callers: number;
   readonly queues: number;
 }
@@ -36,6 +36,8 @@ export const ROWS: readonly Row[] = ([
   [1, "work", 64, 16],
   [1, "get", 1, 0],
   [1, "get", 32, 0],
+  [1, "put", 1, 0],
+  [1, "put", 32, 0],
   [1, "lock", 32, 0],
   [3, "add", 64, 1],
   [3, "add", 64, 16],
@@ -51,6 +53,7 @@ export const ROWS: readonly Row[] = ([
 
 export const DATA = { text: "x".repeat(230) };
 export const VALUE = "x".repeat(256);
+export const anyKey = () => `key-${Math.floor(Math.random() * 10_000)}`;
 export const CONCURRENCY = 64;
 export const nothing = () => Promise.resolve();
 /** Names a workload's queues after its kind, so that workers get no backlog left by `add` runs. */
