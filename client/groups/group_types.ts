@@ -84,6 +84,8 @@ export interface BlockingRecord extends RecordReference {
   readonly attempts: number;
   /** The record's subject, if it has one. */
   readonly subject?: string;
+  /** The start of its latest error, if the shard's leader has seen one. */
+  readonly error?: string;
 }
 
 /** One shard of one of a stream's groups. */

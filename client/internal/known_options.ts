@@ -109,6 +109,7 @@ export const CONSUME = {
   waitMs: true,
   visibilityMs: true,
   heartbeat: "boolean",
+  timeoutMs: true,
   retry: { baseMs: true, maxMs: true, maxAttempts: true },
   onError: "function",
   signal: true,

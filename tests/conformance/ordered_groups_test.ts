@@ -100,7 +100,12 @@ async function reports(client: FelixClient, lines: string[]): Promise<void> {
   await logged(/failed 6 times, and holds back .* dead-letters create reports ordered \d:0`/);
   const { blocked, blocking } = (await group.describe()).shards[shard!]!;
   const [{ attempts, ...record }] = blocking as [NonNullable<typeof blocking>[0]];
-  assertEquals([blocked, record, texts], [1, { shard, offset: 0n, subject: "orders.7" }, []]);
+  assertEquals([blocked, record, texts], [1, {
+    shard,
+    offset: 0n,
+    subject: "orders.7",
+    error: "Error: the database is down",
+  }, []]);
   assert(attempts >= 6);
   await group.claimed(record).deadLetter();
   await poll(() => texts.includes("2"));
@@ -155,4 +160,43 @@ Deno.test("ordered and filtered groups", async (test) => {
     const { update } = group as unknown as { update(settings: object): Promise<void> };
     await assertRejects(() => update.call(group, { subjects: [] }), Error, "group.manage");
   });
+});
+
+Deno.test("a hung handler times out, and its record shows that error", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker, { logger: loggerInto([]) });
+  await client.stream("events").publishBatch(["first", "second"]);
+  const group = client.stream("events").group("view", ORDERED);
+  const signals: AbortSignal[] = [];
+  const seen: string[] = [];
+  let isHung = true;
+  await using _member = group.consume(async (claim, { signal }) => {
+    signals.push(signal);
+    if (isHung) await new Promise(() => {});
+    seen.push(claim.text());
+  }, { timeoutMs: 50, retry: RETRY });
+  const error = await poll(async () => (await group.describe()).shards[0]!.blocking?.[0]?.error);
+  assertMatch(error!, /timed out after 50 ms/);
+  assertEquals(signals[0]!.reason.code, "timeout");
+  isHung = false;
+  await poll(() => seen.length === 2);
+  assertEquals(seen, ["first", "second"]);
+});
+
+Deno.test("a claim by receipt has the back-off of its ordered group", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = client.stream("events");
+  await stream.publishBatch(["a", "b", "c", "d"].map((subject) => ({ payload: "1", subject })));
+  await stream.group("view", ORDERED).seek("earliest");
+  const queue = client.queue("events", { group: "view" });
+  for (let checked = 0; checked < 4;) {
+    for (const { receipt, attempts, id } of await queue.claim({ max: 4 })) {
+      await queue.claimed(receipt).fail("down", attempts < 12 ? { delayMs: 1 } : {});
+      if (attempts < 12) continue;
+      const { dueAt } = (await queue.job(id).info())!;
+      assert((dueAt?.getTime() ?? 0) < Date.now() + 31_000);
+      checked++;
+    }
+  }
 });

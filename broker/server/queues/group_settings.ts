@@ -52,11 +52,11 @@ export async function describeSettings(
   const failed = group.blockingRecords();
   if (failed.length === 0) return { settings };
   const blocking: BlockingRecord[] = [];
-  for (const { offset, attempts } of failed.slice(0, MAX_BLOCKING)) {
+  for (const { offset, ...failure } of failed.slice(0, MAX_BLOCKING)) {
     // An unreadable record may be the very one that an operator must find.
     const key = await group.subjectOf(offset).catch(() => null);
     const subject = key?.length ? { subject: decoder.decode(key.slice(0, MAX_SUBJECT_BYTES)) } : {};
-    blocking.push({ offset: BigInt(offset), attempts, ...subject });
+    blocking.push({ offset: BigInt(offset), ...failure, ...subject });
   }
   return { settings, blocked: failed.length, blocking };
 }

@@ -116,12 +116,13 @@ async function describe(call: Call): Promise<void> {
   let text = table(HEAD, states.map(rowOf));
   if (settings.ordered || settings.subjects) text += `\n${name} is ${settingsText(settings)}\n`;
   if (blocked > 0) {
-    const rows = blocking.map(({ shard, offset, attempts, subject }) => [
+    const rows = blocking.map(({ shard, offset, attempts, subject, error }) => [
       `${shard}:${offset}`,
       `${attempts}`,
       subject === undefined ? "-" : JSON.stringify(subject),
+      error ?? "-",
     ]);
-    text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT"], rows)}\n` +
+    text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT", "LAST_ERROR"], rows)}\n` +
       `Failed records hold back later ones in ${blocked} of its subjects. To skip one, run\n` +
       `felix group dead-letters create ${stream} ${name} ${rows[0]![0]}\n`;
   }

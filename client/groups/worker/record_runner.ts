@@ -2,12 +2,14 @@
 // §11.2). `JobRunner` does the same for a queue.
 
 import type { ClientCore } from "../../connection/client_core.ts";
+import { TimeoutError } from "../../errors/classes.ts";
+import { startTimeout } from "../../internal/timeout.ts";
 import type { Claim, HeldClaim } from "../claim_types.ts";
 import type { GroupScope } from "../group_scope.ts";
 import { FailureLog } from "./failure_log.ts";
 import { isTraced, startProcessSpan } from "./message_spans.ts";
 import type { WorkerJob } from "./worker_job.ts";
-import type { ClaimHandler } from "./worker_types.ts";
+import type { ClaimHandler, GroupWorkerOptions } from "./worker_types.ts";
 import type { Settlement } from "./worker_verdict.ts";
 
 /** From this attempt on, a failure in an ordered group is reported as holding back its subject. */
@@ -20,11 +22,22 @@ export class RecordRunner {
   readonly #hasOnError: boolean;
   readonly #log: FailureLog;
 
-  constructor(core: ClientCore, scope: GroupScope, handler: ClaimHandler, hasOnError: boolean) {
+  constructor(
+    core: ClientCore,
+    scope: GroupScope,
+    handler: ClaimHandler,
+    { onError, timeoutMs }: GroupWorkerOptions,
+  ) {
     this.#core = core;
     this.#scope = scope;
-    this.#handler = handler;
-    this.#hasOnError = hasOnError;
+    const isLimited = typeof timeoutMs === "number" && timeoutMs > 0;
+    if (timeoutMs !== undefined && !isLimited) {
+      core.hooks.optionNames.warnOnce(
+        "group.consume ignores a timeoutMs that is not a number above 0",
+      );
+    }
+    this.#handler = isLimited ? withTimeout(handler, timeoutMs) : handler;
+    this.#hasOnError = onError !== undefined;
     this.#log = new FailureLog(core.hooks);
   }
 
@@ -75,4 +88,30 @@ export class RecordRunner {
       span.end();
     }
   }
+}
+
+/** Fails a call of `handler` after `timeoutMs`, without waiting for it to end. */
+function withTimeout(handler: ClaimHandler, timeoutMs: number): ClaimHandler {
+  return async (claim, context) => {
+    const late = new AbortController();
+    let reject: (error: unknown) => void;
+    const timedOut = new Promise<never>((_, fail) => reject = fail);
+    const stopTimer = startTimeout(() => {
+      const message = `the handler timed out after ${timeoutMs} ms`;
+      const error = new TimeoutError(timeoutMs, { message, operation: "group.consume" });
+      reject(error);
+      late.abort(error);
+    }, timeoutMs);
+    let signal: AbortSignal | undefined;
+    const own = {
+      get signal() {
+        return signal ??= AbortSignal.any([context.signal, late.signal]);
+      },
+    };
+    try {
+      return await Promise.race([handler(claim, own), timedOut]);
+    } finally {
+      stopTimer();
+    }
+  };
 }

@@ -4,6 +4,9 @@ import { InvalidArgumentError } from "../../errors/classes.ts";
 import type { GroupWorkerOptions } from "./worker_types.ts";
 import type { ResolvedRetry } from "./worker_verdict.ts";
 
+/** The default limit of the back-off in an ordered group. */
+export const ORDERED_MAX_BACKOFF_MS = 30_000;
+
 /** Settings with their defaults; `visibilityMs` 0 = the broker's. */
 export interface WorkerSettings {
   readonly concurrency: number;
@@ -58,6 +61,6 @@ export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
     heartbeat: options.heartbeat ?? true,
     drainMs: checkNumber(options.drainMs, "drainMs", 25_000, { least: 0 }),
     retry: resolved,
-    orderedRetry: { ...resolved, maxMs: retry.maxMs ?? Math.max(baseMs, 30_000) },
+    orderedRetry: { ...resolved, maxMs: retry.maxMs ?? Math.max(baseMs, ORDERED_MAX_BACKOFF_MS) },
   };
 }

@@ -57,6 +57,8 @@ export interface GroupWorkerOptions {
   readonly visibilityMs?: number;
   /** Extend claims while their handler runs; default true if the broker supports it. */
   readonly heartbeat?: boolean;
+  /** Fails an attempt whose handler runs longer, and fires its signal; default: no limit. */
+  readonly timeoutMs?: number;
   /** Backoff and attempt limit for failed records. */
   readonly retry?: WorkerRetry;
   /**

@@ -10,6 +10,7 @@ import type { Claim } from "../shared/claim.ts";
 import { CHARGES, SHARES } from "../shared/job_memory.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
+import { LastErrors } from "./last_errors.ts";
 import { reportedStateOf, wasLost } from "./job_state.ts";
 import type { ClaimedJob, HeldView, ParkedJob, TrackedJob, Transition } from "./job_state.ts";
 import type { GroupShard, WorkerPoll } from "../shared/group_types.ts";
@@ -97,6 +98,9 @@ export class GroupProgress implements TrackerObserver {
   #dirtyFinished = new OffsetSet();
   readonly #dirtyRetries = new Set<number>();
   readonly #batches = new ClaimBatches();
+  readonly lastErrors: LastErrors = new LastErrors((offset) =>
+    this.tracker.stateOf(offset) === "finished"
+  );
   /** Outcomes and errors that are not committed yet, oldest first. */
   readonly #events: JobEvent[] = [];
   /** How many of the oldest `#events` are currently being written. */
