@@ -9,7 +9,9 @@ import { beginFrame, endFrame } from "./frame.ts";
 export const DENO_FEATURE_PIPELINED_ADDS = 0x10;
 /** Bit of `deno_features`: the broker reports progress while a frame arrives slowly. */
 export const DENO_FEATURE_UPLOAD_PROGRESS = 0x20;
-/** Bit of `deno_features`: a request on a key may have `follows`, and a clear `first` and `keep`. */
+/**
+ * Bit of `deno_features`: a request on a key may have `follows`, and a clear `first` and `keep`.
+ */
 export const DENO_FEATURE_KEY_ORDER = 0x80;
 /** The whole payload of a frame that reports an upload's progress. It answers no request. */
 const UPLOAD_PROGRESS = 2;

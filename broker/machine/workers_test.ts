@@ -49,7 +49,7 @@ Deno.test("the first worker uses the machine's id, ports and data; others get th
   ]);
 });
 
-Deno.test("workers split what the control plane leaves, and half of the machine for their heaps", () => {
+Deno.test("workers split what the control plane leaves, and their heaps half the machine", () => {
   const machine = { ...MACHINE, memoryBytes: (160 + 4 * 512) * 2 ** 20 };
   const variables = brokerVariables(machine, { FELIX_MEMORY_BYTES: `${machine.memoryBytes}` });
   assertEquals(variables["FELIX_MEMORY_BYTES"], `${2 ** 29}`);

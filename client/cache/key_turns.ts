@@ -1,6 +1,6 @@
 // Makes one client's calls on a key of one cache take effect in call order (spec/client.md §9).
-// Rule: calls run together only if they all read, or are all on one stream. Calls of different kinds
-// also need a broker that lets none overtake a failed one. Any other call waits. Pure.
+// Rule: calls run together only if they all read, or are all on one stream. Calls of different
+// kinds also need a broker that lets none overtake a failed one. Any other call waits. Pure.
 
 import { Deque } from "../internal/deque.ts";
 
@@ -48,7 +48,9 @@ class Lane<Call> {
   sent = 0;
   stream: object | null = null;
   firstId = 0;
-  /** Whether a running call has failed or taken another stream, so that no other kind may follow. */
+  /**
+   * Whether a running call has failed or taken another stream, so that no other kind may follow.
+   */
   isBroken = false;
   /** A barrier that has let the calls pass, and takes a turn again before the next call. */
   passed: Barrier<Call> | null = null;

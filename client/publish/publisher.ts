@@ -357,7 +357,9 @@ export class Publisher implements LaneHost, WriterHost {
     for (const call of calls) if (!call.isDone) this.#enqueue(call);
   }
 
-  /** Takes a call that has ended out of its lane's recovery, and replaces it if it was the probe. */
+  /**
+   * Takes a call that has ended out of its lane's recovery, and replaces it if it was the probe.
+   */
   #leaveRecovery(call: PublishCall): void {
     call.work.lane?.recovery?.held.delete(call);
     const lane = this.#probed.get(call);

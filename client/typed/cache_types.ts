@@ -15,9 +15,9 @@ import type { CallOptions } from "../types.ts";
 import type { WithData } from "./stream_types.ts";
 
 /**
- * A cache that stores values of the type `Input`, and returns them as `Data`. Reading a stored value
- * that is not valid throws a `FelixError` with the code `invalid_data`. The entries of locks are
- * hidden.
+ * A cache that stores values of the type `Input`, and returns them as `Data`. Reading a stored
+ * value that is not valid throws a `FelixError` with the code `invalid_data`. The entries of locks
+ * are hidden.
  */
 export interface TypedCache<Data, Input = Data> extends
   Omit<

@@ -10,7 +10,9 @@ import { FelixError } from "../errors/felix_error.ts";
 import type { TypedCache, TypedMirror, TypedWatch, TypedWatchItem } from "./cache_types.ts";
 import { dataOf, mapped, type Outcome, overlay, type Values, withData } from "./values.ts";
 
-/** How often `getOrSet` replaces an invalid value, which a program of another version may restore. */
+/**
+ * How often `getOrSet` replaces an invalid value, which a program of another version may restore.
+ */
 const REPLACEMENTS = 2;
 
 type Decode<Data> = (key: string, value: Uint8Array) => Promise<Outcome<Data>>;

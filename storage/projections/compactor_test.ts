@@ -290,7 +290,7 @@ Deno.test("less free space never allows more garbage, and some is always allowed
   }));
 });
 
-Deno.test("only a cache with a limit gives way on a full disk, and only if that helps", async () => {
+Deno.test("only a cache with a limit gives way on a full disk, if that helps", async () => {
   for (
     const [hasLimit, keys, isFreed] of [[true, 400, true], [false, 400, false], [
       true,

@@ -29,7 +29,9 @@ export class Throttle {
     return this.#sleep(0, signal);
   }
 
-  /** Allows, beyond the rate, the work that a write of `bytes` causes. A second's worth is saved. */
+  /**
+   * Allows, beyond the rate, the work that a write of `bytes` causes. A second's worth is saved.
+   */
   follow(bytes: number): void {
     this.#creditBytes = Math.min(this.#creditBytes + CREDIT_PER_BYTE * bytes, this.#bytesPerSecond);
   }
