@@ -99,6 +99,8 @@ class Addition {
   #stored: ReadonlyMap<string, Uint8Array> | null = null;
   /** The jobs that an earlier request has added with their nonce, by index. */
   readonly #earlier = new Map<number, AddedJob>();
+  /** The archived jobs that this request added before they were cancelled, by key. */
+  #archived: Map<string, ArchivedId> | null = null;
   readonly #appends: StampedJob[] = [];
   readonly #timers = new Map<string, Timer>();
   readonly #seen = new Set<string>();
@@ -141,6 +143,7 @@ class Addition {
     if (delayed.length > 0) this.#stored = await journal.cache.valuesOf(delayed);
     const hasNonces = this.#add.jobs.some(({ nonce }) => nonce !== undefined);
     if (hasNonces) await this.#findEarlier();
+    if (ledger.archive.hasCancelled(this.#hash)) await this.#findCancelled();
 
     const duplicates = this.#decide(environment.wallMs());
     this.#admit();
@@ -185,13 +188,21 @@ class Addition {
       const key = this.#keys[at]!;
       const value = this.#stored?.get(key);
       const newest = value ? decodeTimer(value) : entries.get(key) as IdEntry | undefined;
-      const found = newest?.request === nonce
-        ? newest
-        : await this.#ledger.archive.find(id!, nonce, environment.wallMs() - dedupeMs);
+      const { archive } = this.#ledger;
+      const sinceMs = archive.hasCancelled(nonce) ? 0 : environment.wallMs() - dedupeMs;
+      const found = newest?.request === nonce ? newest : await archive.find(id!, nonce, sinceMs);
       if (found === undefined) continue;
       const isPlaced = "type" in found && found.type === "placed";
       const place = isPlaced ? { offset: found.offset } : { offset: null, request: nonce };
       this.#earlier.set(at, { ...place, isDuplicate: true });
+    }
+  }
+
+  async #findCancelled(): Promise<void> {
+    this.#archived = new Map();
+    for (const { id } of this.#add.jobs) {
+      const found = id === null ? undefined : await this.#ledger.archive.find(id, this.#hash);
+      if (found !== undefined) this.#archived.set(PREFIX.id + id, found);
     }
   }
 
@@ -220,7 +231,7 @@ class Addition {
     const entry = journal.jobs.entries.get(key);
     const value = this.#stored?.get(key);
     const stored = value && decodeTimer(value);
-    const owner = stored ?? entry;
+    const owner = stored ?? entry ?? this.#archived?.get(key);
     const isRepeated = owner !== undefined && "request" in owner && owner.request === hash;
     if (body.ifRevision !== undefined) {
       // Only an id's first job can match, so that a repeated request knows which job it added.

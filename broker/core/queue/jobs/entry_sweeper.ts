@@ -7,6 +7,8 @@ import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "../journal/job_fo
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 import { CAPS } from "../shared/job_caps.ts";
+import { SHARES } from "../shared/job_memory.ts";
+import type { ArchivedId } from "../journal/id_block.ts";
 
 /**
  * Interval between sweeps. An entry is deleted once two consecutive sweeps find it unneeded and
@@ -17,6 +19,8 @@ export const PASS_MS = 60_000;
 export const MAX_OUTCOMES = 100_000;
 /** Maximum journal entries that one `step` call examines. */
 const STEP_ENTRIES = 32_768;
+/** Fewer cancelled jobs are not worth a block of the archive. */
+const MIN_CANCELLED = 64;
 
 export class EntrySweeper {
   readonly #on: GroupShard;
@@ -45,6 +49,7 @@ export class EntrySweeper {
     await cache.projection.writes.settled();
     const { archive } = this.#ledger;
     await archive.flush(environment.wallMs());
+    await this.#archiveCancelled();
     if (!isTrusted || environment.nowMs() < this.#nextPassMs) return;
     if (this.#pass === null) {
       this.#pass = entries.keys();
@@ -59,10 +64,40 @@ export class EntrySweeper {
     if (this.#left > 0) return;
     const ttlMs = Math.max(...[...settings.values()].map(resultTtlMsOf), 0) || resultTtlMsOf({});
     await archive.remove(({ writtenMs }) => writtenMs + ttlMs <= environment.wallMs());
+    archive.age();
     this.#pass = null;
     this.#marked = this.#marking;
     this.#marking = new Set();
     this.#nextPassMs = environment.nowMs() + PASS_MS;
+  }
+
+  /**
+   * Moves the ids of cancelled jobs to the archive while memory is short, because each takes more
+   * than its delayed job did.
+   */
+  async #archiveCancelled(): Promise<void> {
+    const { journal, memory, environment } = this.#on;
+    const { archive, locks } = this.#ledger;
+    if (!journal.stores("archived_ids")) return;
+    const candidates = journal.jobs.cancelled.values();
+    for (let left = journal.jobs.cancelled.size; left >= MIN_CANCELLED; left -= CAPS.entries) {
+      if (memory.fits(0, SHARES.cancelledIds)) return;
+      const ids = candidates.take(CAPS.entries).flatMap((key) => this.#archivable(key)).toArray();
+      const keys = ids.map(({ id }) => PREFIX.id + id);
+      await locks.run(keys, async () => {
+        await archive.addCancelled(ids, environment.wallMs());
+        await allEnded(keys.map((key) => this.#ledger.put(key, null)));
+      });
+    }
+  }
+
+  /** Until the checkpoint has passed an entry, it hides its id's earlier jobs from a recovery. */
+  #archivable(key: string): ArchivedId[] {
+    const { entries, checkpoint } = this.#on.journal.jobs;
+    const entry = entries.get(key);
+    if (entry?.type !== "cancelled" || this.#ledger.locks.has(key)) return [];
+    if (entry.offset > (checkpoint?.applied ?? 0)) return [];
+    return [{ ...entry, id: key.slice(PREFIX.id.length) }];
   }
 
   async #remove(keys: readonly string[]): Promise<void> {

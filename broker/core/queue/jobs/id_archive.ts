@@ -1,6 +1,6 @@
 // Archives released job ids, so that finished jobs can still be found by id (spec/jobs.md §3). The
 // ids are stored on disk in blocks. Memory holds only each block's Bloom filter, which costs two
-// bytes per id.
+// bytes per id. For cancelled jobs that are archived early, it also holds the hashes of their adds.
 
 import type { GroupJournal } from "../journal/group_journal.ts";
 import {
@@ -12,6 +12,7 @@ import {
   mayHold,
 } from "../journal/id_block.ts";
 import { PREFIX } from "../journal/job_format.ts";
+import { CHARGES, type JobMemory } from "../shared/job_memory.ts";
 
 const BLOCK_IDS = 1024;
 /** A last block with fewer ids than this absorbs new ones, to avoid many tiny blocks. */
@@ -20,9 +21,21 @@ const SMALL_BLOCK_IDS = 64;
  * Maximum ids waiting to be written. Further ids are dropped, for example while writes are failing.
  */
 const MAX_PENDING = 64 * BLOCK_IDS;
+/** How far before the newest block of cancelled jobs a recovery looks for adds to remember. */
+const RESEND_MS = 120_000;
+
+/** The cancelled jobs that were archived early during one sweep. */
+interface Cancellations {
+  /** The hashes of the requests that added them. */
+  readonly requests: Set<number>;
+  readonly blocks: Set<number>;
+}
 
 export class IdArchive {
   readonly #journal: GroupJournal;
+  readonly #memory: JobMemory;
+  /** Those of the running sweep and of the two before it, newest first; `null` for none. */
+  readonly #cancellations: (Cancellations | null)[] = [null, null, null];
   /** Ids that are not committed yet, oldest first. */
   readonly #pending: ArchivedId[] = [];
   /** The ids in the last written block, if it is small enough for new ids to be merged into it. */
@@ -31,7 +44,8 @@ export class IdArchive {
   /** The block that was read last. */
   #cached: { readonly block: IdBlock; readonly ids: readonly ArchivedId[] } | null = null;
 
-  constructor(journal: GroupJournal) {
+  constructor(journal: GroupJournal, memory: JobMemory) {
+    this.#memory = memory;
     this.#journal = journal;
   }
 
@@ -53,10 +67,54 @@ export class IdArchive {
     return this.#flushing;
   }
 
-  /** Deletes the blocks for which `isDoomed` holds. @throws {StorageError} */
+  /**
+   * Commits cancelled jobs whose adds may still be resent. They get blocks of their own, which
+   * `recover` can tell by their `end`. @throws {StorageError}
+   */
+  addCancelled(ids: readonly ArchivedId[], wallMs: number): Promise<void> {
+    const write = async (): Promise<void> => {
+      await this.#writePending(wallMs);
+      this.#small = [];
+      for (let at = 0; at < ids.length; at += BLOCK_IDS) {
+        const part = ids.slice(at, at + BLOCK_IDS);
+        const number = ++this.#journal.jobs.lastIdBlock;
+        await this.#journal.write(PREFIX.ids + number, encodeBlock(part, wallMs));
+        this.#remember(number, part);
+      }
+    };
+    this.#flushing = this.#flushing.then(write, write);
+    return this.#flushing;
+  }
+
+  /** Whether `addCancelled` has recently got a job that the request with this hash added. */
+  hasCancelled(request: number): boolean {
+    return this.#cancellations.some((each) => each?.requests.has(request));
+  }
+
+  /** Forgets the adds that have outlived two whole sweeps. Call it at the end of each sweep. */
+  age(): void {
+    this.#memory.charge(-CHARGES.cancelledAdd * (this.#cancellations.pop()?.requests.size ?? 0));
+    this.#cancellations.unshift(null);
+  }
+
+  /** Restores what `hasCancelled` knows, without relying on this broker's clock. */
+  async recover(): Promise<void> {
+    const blocks = [...this.#journal.jobs.idBlocks].filter(([, { end }]) => end === 0);
+    const newestMs = blocks.reduce((max, [, { writtenMs }]) => Math.max(max, writtenMs), 0);
+    for (const [number, block] of blocks) {
+      if (block.writtenMs < newestMs - RESEND_MS) continue;
+      this.#remember(number, await this.#read(PREFIX.ids + number, block));
+    }
+  }
+
+  /**
+   * Deletes the blocks for which `isDoomed` holds, unless a resent add needs them.
+   * @throws {StorageError}
+   */
   async remove(isDoomed: (block: IdBlock) => boolean): Promise<void> {
     const writes: Promise<unknown>[] = [];
     for (const [number, block] of this.#journal.jobs.idBlocks) {
+      if (this.#cancellations.some((each) => each?.blocks.has(number))) continue;
       if (isDoomed(block)) writes.push(this.#journal.write(PREFIX.ids + number, null));
     }
     await Promise.all(writes);
@@ -87,6 +145,17 @@ export class IdArchive {
 
   dropCache(): void {
     this.#cached = null;
+  }
+
+  #remember(block: number, ids: readonly ArchivedId[]): void {
+    const { requests, blocks } = this.#cancellations[0] ??= {
+      requests: new Set(),
+      blocks: new Set(),
+    };
+    const before = requests.size;
+    for (const { request } of ids) requests.add(request);
+    blocks.add(block);
+    this.#memory.charge(CHARGES.cancelledAdd * (requests.size - before));
   }
 
   async #writePending(wallMs: number): Promise<void> {

@@ -77,7 +77,7 @@ export class JobLedger {
     this.#on = on;
     this.#stored = on.journal.jobs;
     this.#checkpointedBytes = on.journal.cache.sizes.logBytes;
-    this.archive = new IdArchive(on.journal);
+    this.archive = new IdArchive(on.journal, on.memory);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
       // The last argument tells whether the append fired a delayed job (`link > 0`). Otherwise the
@@ -98,6 +98,7 @@ export class JobLedger {
     const { log, journal } = this.#on;
     const { timers, entries, checkpoint } = this.#stored;
     if (checkpoint === null) return;
+    await this.archive.recover();
     const versions = journal.cache.versions!;
     timers.prune(({ hash, version }) => versions.hasVersion(hash, version));
     this.#on.memory.charge(timers.size * chargeOf());

@@ -50,6 +50,8 @@ export class StoredJobs {
    */
   readonly timers: TimerQueue = new TimerQueue();
   readonly entries = new Map<string, Entry>();
+  /** The keys of the `entries` of jobs that were cancelled while delayed. */
+  readonly cancelled: Set<string> = new Set();
   readonly schedules: StoredSchedules = new StoredSchedules();
 
   /**
@@ -122,6 +124,8 @@ export class StoredJobs {
       if (before?.type === "placed") this.children.delete(before.offset);
       if (entry?.type === "placed") this.children.add(entry.offset);
     }
+    if (entry?.type === "cancelled") this.cancelled.add(key);
+    else if (this.cancelled.size > 0) this.cancelled.delete(key);
     if (entry !== null) this.entries.set(key, entry);
     else if (this.entries.size > 0 && this.entries.delete(key)) this.schedules.delete(key);
     if (entry?.type === "schedule") this.schedules.set(key, entry);

@@ -24,6 +24,8 @@ export const CHARGES = {
   retry: 840,
   historyPart: 300,
   idBlock: 2300,
+  /** The hash of an add whose cancelled jobs were archived early. */
+  cancelledAdd: 40,
   lane: 300,
   jobInLane: 12,
   /** What a lane with a wide priority takes in addition. */
@@ -42,6 +44,8 @@ export const COVERED_KEY_BYTES = 64;
  * that was already accepted gets more, since finishing it is what frees memory.
  */
 export const SHARES = {
+  /** Beyond this share, the ids of cancelled jobs are archived early. */
+  cancelledIds: 0.25,
   timersAndIds: 0.75,
   firstStep: { start: 0.75, store: 0.9 },
   children: 0.85,

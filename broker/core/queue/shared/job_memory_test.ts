@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { GroupWorld, PLAIN_POLL, resultOf } from "../testing/group_fixture.ts";
-import { addNumbered, claim } from "../testing/job_fixture.ts";
+import { addNumbered, claim, job } from "../testing/job_fixture.ts";
 import { CHARGES } from "./job_memory.ts";
 
 async function withBudget(budgetBytes: number): Promise<GroupWorld> {
@@ -96,3 +96,29 @@ Deno.test("a sleep ends when the wall clock jumps past its end", async () => {
   await world.time.pass(1500);
   assertEquals((await waiting).got, "0#1");
 });
+
+for (const hasNonces of [false, true]) {
+  const kind = hasNonces ? "with" : "without";
+  Deno.test(`drained timers ${kind} nonces free their memory, and stay drained`, async () => {
+    const world = await withBudget(200_000);
+    const send = (producer: string, length: number) => {
+      const jobs = Array.from({ length }, (_, at) => {
+        return job("", { id: producer + at, dueMs: 2 ** 42, ...hasNonces && { nonce: at + 1 } });
+      });
+      return world.groups.jobs.add({ producer, sequence: 1, jobs, source: world.source }, "workers");
+    };
+    await send("first", 800);
+    await world.groups.actions.drain(world.group(), undefined, true);
+    await world.time.pass(2000);
+    await send("second", 300);
+    await send("first", 800);
+    assertEquals(world.groups.jobs.ledger.timerCount, 300);
+
+    await world.crash();
+    for (let second = 0; second < 90; second++) await world.time.pass(1000);
+    await send("first", 800);
+    assertEquals(world.groups.jobs.ledger.timerCount, 300);
+    for (let second = 0; second < 240; second++) await world.time.pass(1000);
+    assertLess(world.jobEnvironment.usedBytes, 320 * CHARGES.timer);
+  });
+}
