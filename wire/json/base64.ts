@@ -22,6 +22,8 @@ for (let value = 0; value < 64; value++) {
 }
 
 const latin1 = new TextDecoder("latin1");
+/** Encoded at a time, so that a large value leaves no large string behind. A multiple of 3. */
+const PIECE_BYTES = 48 * 1024;
 
 /** Length of the base64 encoding of `bytes` bytes. */
 export function base64Length(bytes: number): number {
@@ -32,8 +34,12 @@ export function base64Length(bytes: number): number {
 export function encodeBase64(value: Uint8Array, into: Uint8Array, at: number): number {
   const { length } = value;
   if (length >= LONG_BYTES) {
-    const text = (value as Uint8Array & { toBase64(): string }).toBase64();
-    return at + texts.encodeInto(text, into.subarray(at)).written;
+    for (let from = 0; from < length; from += PIECE_BYTES) {
+      const piece = length > PIECE_BYTES ? value.subarray(from, from + PIECE_BYTES) : value;
+      const text = (piece as Uint8Array & { toBase64(): string }).toBase64();
+      at += texts.encodeInto(text, into.subarray(at)).written;
+    }
+    return at;
   }
   let from = 0;
   for (const whole = length - length % 3; from < whole; from += 3) {

@@ -91,3 +91,12 @@ function decodeLoosely(text: string): Uint8Array | null {
     return null;
   }
 }
+
+Deno.test("a value that is encoded in pieces has padding only at its end", () => {
+  for (const length of [49_152, 49_153, 200_000]) {
+    const value = Uint8Array.from({ length }, (_, at) => at % 251);
+    const into = new Uint8Array(base64Length(length));
+    assertEquals(encodeBase64(value, into, 0), into.length);
+    assertEquals(new TextDecoder().decode(into), value.toBase64());
+  }
+});
