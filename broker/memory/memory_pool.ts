@@ -1,6 +1,7 @@
 // Shares one worker's memory among its budgets (spec/operations.md §3.15). Jobs and keys cannot be
 // evicted, so each may take what the other leaves, and caches shrink to make room for both.
 // Beyond the pool, they may take memory that the process really leaves unused.
+// What waits to be sent borrows the memory that all entries leave.
 // A budget that the operator has set never changes, but what it holds counts against the others.
 
 /** Resident bytes for each byte of jobs, which leave much garbage between collections. */
@@ -9,6 +10,8 @@ const JOB_WEIGHT = 1.5;
 const CACHE_FLOOR = 1 / 4;
 /** The part of the pool, or of the heap, that one kind keeps however much the others hold. */
 const FLOOR = 1 / 16;
+/** Resident bytes for each byte that waits to be sent, with garbage and the transport's copy. */
+const SEND_WEIGHT = 8;
 const MORE_MEMORY = "give the broker more memory (FELIX_MEMORY_BYTES)";
 const MORE_HEAP = "raise the heap limit (DENO_V8_FLAGS=--max-old-space-size=MIB)";
 
@@ -51,6 +54,8 @@ export interface PoolOptions {
   /** The part of `keys` that is in the heap. Its size at the start is the heap limit. */
   readonly counters: Budget;
   readonly caches: readonly Member<Evictable>[];
+  /** Answers, replays and the queues of subscribers. */
+  readonly sending: { budgetBytes: number };
 }
 
 export class MemoryPool {
@@ -82,7 +87,7 @@ export class MemoryPool {
 
   /** Sets each budget to what the others leave now. */
   balance(): void {
-    const { poolBytes, isHeapCapped, jobs, keys, counters } = this.#options;
+    const { poolBytes, isHeapCapped, jobs, keys, counters, sending } = this.#options;
     const heapAdvice = isHeapCapped ? MORE_HEAP : MORE_MEMORY;
     const sharedBytes = this.#fixedCaches.reduce((left, { bytes }) => left - bytes, poolBytes);
     const plannedBytes = sharedBytes - CACHE_FLOOR * this.#maxCacheBytes;
@@ -107,9 +112,12 @@ export class MemoryPool {
     counters.advice = heapAdvice;
 
     const share = Math.max(CACHE_FLOOR, (sharedBytes - jobBytes - keyBytes) / this.#maxCacheBytes);
+    let unusedBytes = sharedBytes - jobBytes - keyBytes;
     for (const { cache, maxBytes } of this.#shrinkingCaches) {
       cache.resize(Math.min(maxBytes, Math.floor(share * maxBytes)));
+      unusedBytes -= cache.bytes;
     }
+    sending.budgetBytes = leftOf(poolBytes, unusedBytes / SEND_WEIGHT);
   }
 }
 

@@ -12,6 +12,7 @@ function poolOf(
   const keys = { budgetBytes: 1600, usedBytes: 0, advice: "unchanged", review() {} };
   const counters = { budgetBytes: heapBytes, usedBytes: 0, advice: "unchanged" };
   const values = new ValueMemory(400);
+  const sending = { budgetBytes: Infinity };
   const pool = new MemoryPool({
     poolBytes: 1600,
     spareBytes: () => spareBytes,
@@ -19,6 +20,7 @@ function poolOf(
     jobs: { budget: jobs, isFixed: fixed.includes("jobs") },
     keys: { budget: keys, isFixed: fixed.includes("keys") },
     counters,
+    sending,
     caches: [{ budget: values, isFixed: fixed.includes("values") }],
   });
   const balanced = (): number[] => {
@@ -28,8 +30,20 @@ function poolOf(
   const hold = (): void => {
     const handle = values.held.add(new Uint8Array(0), 100, () => values.held.remove(handle), 0);
   };
-  return { jobs, keys, counters, values, balanced, hold };
+  return { jobs, keys, counters, values, sending, balanced, hold };
 }
+
+Deno.test("sending borrows what the entries leave, and keeps a sixteenth of the pool", () => {
+  const { keys, sending, balanced, hold } = poolOf();
+  assertEquals(sending.budgetBytes, 200);
+  hold();
+  keys.usedBytes = 300;
+  balanced();
+  assertEquals(sending.budgetBytes, 150);
+  keys.usedBytes = 1500;
+  balanced();
+  assertEquals(sending.budgetBytes, 100);
+});
 
 Deno.test("jobs and keys may each take what the other leaves, and get it back", () => {
   const { jobs, keys, counters, balanced } = poolOf();

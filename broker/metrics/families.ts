@@ -20,6 +20,7 @@ import type { Cache, Stream } from "../core/mod.ts";
 import { clusterFamilies } from "./cluster_families.ts";
 import type { ClusterMetrics } from "./cluster_families.ts";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
+import type { SendMemory } from "../memory/send_memory.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
 import { heapLimitBytes } from "../memory/budgets.ts";
@@ -40,6 +41,7 @@ export interface ProcessReadings {
   memory(): { readonly rss: number; readonly heapUsed: number; readonly external: number };
   /** The memory of recent records, in durable and in in-memory streams. */
   readonly recentBytes?: { readonly durable: number; readonly memory: number };
+  readonly sending?: SendMemory;
   /** Durable storage; `null`: there is none. */
   readonly store?: LogStore | null;
   /** Certificate expiry metrics; `null` if another worker reports them. */
@@ -438,6 +440,22 @@ function processFamilies({ process }: BrokerMetrics, readings: ProcessReadings):
     processGauge("process_resident_memory_bytes", "Resident memory", () => readings.memory().rss),
     gauge("process_heap_bytes", "JavaScript heap in use", () => readings.memory().heapUsed),
     gauge("process_heap_limit_bytes", "Size at which the heap is exhausted", heapLimitBytes),
+    gauge(
+      "felix_send_memory_bytes",
+      "Answers, replays and events that wait to be sent",
+      () => readings.sending?.usedBytes ?? 0,
+    ),
+    gauge(
+      "felix_send_memory_limit_bytes",
+      "Send memory from which large reads wait",
+      () => readings.sending?.budgetBytes ?? 0,
+    ),
+    labelled(
+      "felix_send_memory_measures_total",
+      "Measures taken for lack of send memory",
+      "measure",
+      () => Object.entries(readings.sending?.measures ?? {}),
+    ),
     labelled(
       "felix_stream_memory_bytes",
       "Memory of the recent records of streams",

@@ -14,6 +14,7 @@ import { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import { heapLimitBytes, isHeapCapped, poolBytes, spareBytes } from "../memory/budgets.ts";
 import { MemoryPool } from "../memory/memory_pool.ts";
+import { SendMemory } from "../memory/send_memory.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { createBrokerMetrics } from "../metrics/counters.ts";
@@ -49,6 +50,7 @@ export interface Parts {
   readonly keys: KeyMemory;
   /** The memory for the values of durable caches. */
   readonly values: ValueMemory;
+  readonly sending: SendMemory;
   readonly pool: MemoryPool;
   readonly metrics: BrokerMetrics;
   readonly log: Logger;
@@ -91,6 +93,7 @@ export function makeParts(
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log, clock),
   });
   const { memoryBytes = Number.MAX_SAFE_INTEGER, sharedBudgets = [] } = settings;
+  const sending = new SendMemory();
   const pool = new MemoryPool({
     poolBytes: poolBytes(memoryBytes, settings.workers),
     spareBytes: () => spareBytes(memoryBytes, settings.workers),
@@ -101,13 +104,14 @@ export function makeParts(
     },
     keys: { budget: keys, isFixed: !sharedBudgets.includes("keys") },
     counters: heap,
+    sending,
     caches: [
       { budget: catalog.caches.memory, isFixed: !sharedBudgets.includes("caches") },
       { budget: values, isFixed: !sharedBudgets.includes("caches") },
       { budget: catalog.streams.memory, isFixed: !sharedBudgets.includes("streams") },
     ],
   });
-  return { settings, catalog, store, view, keys, values, pool, metrics, log, clock };
+  return { settings, catalog, store, view, keys, values, sending, pool, metrics, log, clock };
 }
 
 function cacheEnvironment(
@@ -137,7 +141,7 @@ function cacheEnvironment(
 
 /** Builds the metrics page for `parts`. */
 export function metricsOf(
-  { catalog, store, keys, values, metrics, settings: { kafka } }: Parts,
+  { catalog, store, keys, values, sending, metrics, settings: { kafka } }: Parts,
   cluster: ClusterMetrics | null,
   certificates: CertificateWatch | null = null,
 ): MetricsPage {
@@ -151,6 +155,7 @@ export function metricsOf(
     listCaches: () => catalog.caches.list(),
     keys,
     values,
+    sending,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,
     groups: catalog.groups,
     compactStreams: () => compactStreams(catalog),
@@ -191,7 +196,7 @@ export interface Serving {
 
 /** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
 export async function listen(
-  { settings, catalog, store, view, pool, metrics, log, clock }: Parts,
+  { settings, catalog, store, view, sending, pool, metrics, log, clock }: Parts,
   { clientTransport, tcpTransport, fetch, listenToSockets }: BrokerHost,
   { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
@@ -248,6 +253,7 @@ export async function listen(
       log,
       metrics,
       clock,
+      sending,
       balanceMemory: () => pool.balance(),
       health: () => readHealth(store, certificates),
       httpApi: {

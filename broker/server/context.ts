@@ -5,6 +5,7 @@ import type { ConnectionEntry, SubscriptionInfo } from "@felix/wire";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
+import type { SendMemory } from "../memory/send_memory.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import type { PublishPipeline } from "../core/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
@@ -44,6 +45,7 @@ export interface BrokerContext {
   readonly quotas: Quotas | null;
   readonly turn: TurnQueue;
   readonly scans: Scans;
+  readonly sending: SendMemory;
   readonly writers: WriterPool;
   /** Scratch object of the cache fast path, valid only within one event-loop turn. */
   readonly quickRequest: QuickRequest;

@@ -38,6 +38,7 @@ import { Scans } from "./streams/scans.ts";
 import { TurnQueue } from "./output/turn.ts";
 import { within } from "./within.ts";
 import { callerRules } from "./listeners/caller_rules.ts";
+import { SendMemory } from "../memory/send_memory.ts";
 import { writes } from "./record_forms.ts";
 
 /** Options of `startBroker`. */
@@ -55,6 +56,8 @@ export interface BrokerOptions extends ListenerOptions {
   readonly startKafka?: ((host: KafkaHost) => Promise<RunningKafka>) | undefined;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
+  /** The budget for what waits to be sent to clients; default: unlimited. */
+  readonly sending?: SendMemory;
   /** Recomputes the broker's memory budgets; called every second. */
   readonly balanceMemory?: () => void;
   /** The wall clock, and whether it is trusted to expire entries. Default: the system clock. */
@@ -250,6 +253,7 @@ class BrokerServer implements RunningBroker {
       quotas: Quotas.create(this.#options, nowMs),
       turn: new TurnQueue(pump),
       scans: new Scans(),
+      sending: this.#options.sending ?? new SendMemory(),
       writers: new WriterPool(),
       quickRequest: new QuickRequest(),
       nowMs,
@@ -440,6 +444,7 @@ class BrokerServer implements RunningBroker {
   async close(): Promise<void> {
     this.#draining = this.#isClosed = true;
     clearInterval(this.#sweep);
+    this.#context.sending.close();
     this.#expiry.stop();
     clearTimeout(this.#deadline);
     this.#context.quotas?.close();

@@ -148,6 +148,12 @@ export class CacheStore {
     return row === -1 ? 0 : this.#table.get(row, EXPIRY);
   }
 
+  /** The size of a key's value, or 0. It does not count as a read. */
+  bytesOf(key: string): number {
+    const row = this.#table.find(key);
+    return row === -1 ? 0 : this.#table.valueAt(row)?.length ?? 0;
+  }
+
   /** Returns a view, valid until the store next changes; `null` if missing or expired. */
   get(key: string, wallMs: number): Uint8Array | null {
     const row = this.#findLive(key, wallMs);

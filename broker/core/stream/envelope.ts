@@ -50,6 +50,8 @@ export interface Delivery {
 
 /** One append's records. */
 export class Envelope implements Delivery {
+  /** The number of entries in subscribers' queues that refer to it. */
+  references = 0;
   /** The frames without and with offsets, once they have been encoded. */
   private plainFrame: Uint8Array | null = null;
   private offsetsFrame: Uint8Array | null = null;
@@ -184,8 +186,15 @@ export class Deferred {
   /** The size of the records' keys and headers. */
   readonly blocks = { length: 0 };
 
-  /** `parts` returns envelopes with the same records as `like`, which is only measured. */
-  constructor(like: readonly Envelope[], private readonly parts: () => readonly Envelope[]) {
+  /**
+   * `parts` returns envelopes with the same records as `like`, which is only measured. `retained`
+   * are the envelopes that `parts` keeps in memory.
+   */
+  constructor(
+    like: readonly Envelope[],
+    private readonly parts: () => readonly Envelope[],
+    readonly retained: readonly Envelope[] = like,
+  ) {
     for (const { base, count, payloadBytes, blocks } of like) {
       this.base = Math.min(this.base, base);
       this.count += count;

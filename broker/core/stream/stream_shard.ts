@@ -275,15 +275,16 @@ export class StreamShard implements SubscribedShard {
    *
    * @throws {StorageError} `trimmed` if retention removed the subscriber's next record
    */
-  async replay(subscriber: Subscriber): Promise<void> {
+  async replay(subscriber: Subscriber, maxBytes?: number): Promise<void> {
     const from = subscriber.historyFrom;
     if (from === null || !subscriber.open || this.log === null) return;
     if (from >= Math.min(this.oldest, subscriber.end)) return this.#join(subscriber);
     const until = Math.min(this.tail, subscriber.end);
     const { isTimed } = subscriber;
     const subjects = subscriber.subjects ?? undefined;
-    const { envelopes, next } = await this.log.read(from, until, isTimed, undefined, subjects);
-    if (!subscriber.open) return;
+    const { envelopes, next } = await this.log.read(from, until, isTimed, maxBytes, subjects);
+    // A subscriber that was rewound meanwhile needs an earlier page.
+    if (!subscriber.open || subscriber.historyFrom !== from) return;
     addBacklog(subscriber, envelopes, false);
     subscriber.historyFrom = next;
   }
@@ -320,12 +321,11 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Called by a live `Subscriber` during a fan-out to catch up from the log at offset `from`.
+   * Called by a `Subscriber` to catch up from the log at offset `from`.
    * Returns `false` if the stream has no log.
    */
   returnToHistory(subscriber: Subscriber, from: number): boolean {
     if (this.log === null) return false;
-    invariant(this.#fanningOut, "B5: a subscriber leaves for history when it is offered something");
     subscriber.historyFrom = from;
     this.#forget(subscriber);
     return true;
@@ -438,6 +438,8 @@ function addBacklog(subscriber: Subscriber, history: readonly Delivery[], isShar
   for (const each of history) {
     const found = select(each);
     if (found.length === 0) continue;
-    subscriber.addBacklog(isShared ? new Deferred(found, select.bind(null, each)) : found[0]!);
+    subscriber.addBacklog(
+      isShared ? new Deferred(found, select.bind(null, each), [each.envelope]) : found[0]!,
+    );
   }
 }

@@ -32,6 +32,12 @@ const HISTORY_AHEAD_RECORDS = 8192;
  */
 const MAX_RETURNS = 8;
 
+/** The account of all queues, in which a batch counts once however many of them share it. */
+export interface QueueMemory {
+  /** Negative `bytes` are released. */
+  chargeQueued(bytes: number): void;
+}
+
 /** Bounds and policy of one subscription's queue. */
 export interface SubscriberOptions {
   readonly policy: QueuePolicy;
@@ -42,6 +48,7 @@ export interface SubscriberOptions {
    * are not free. An empty queue accepts a batch of any size.
    */
   readonly budgetBytes?: number;
+  readonly memory?: QueueMemory;
   /** Accept no records after the first drop, so that the client can resume from that offset. */
   readonly endsAtDrop?: boolean;
   /** Exclusive end offset; absent for no end. The last batch may extend beyond it. */
@@ -72,7 +79,7 @@ export interface SubscribedShard {
   readonly index: number;
   readonly tail: number;
   /** Loads the subscriber's next page of history. */
-  replay(subscriber: Subscriber): Promise<void>;
+  replay(subscriber: Subscriber, maxBytes?: number): Promise<void>;
   unsubscribe(subscriber: Subscriber): void;
   /** Makes the subscriber catch up from the log at `from`; `false` if there is no log. */
   returnToHistory(subscriber: Subscriber, from: number): boolean;
@@ -113,6 +120,8 @@ export class Subscriber {
   isComplete = false;
   /** Whether it is ending: queued records can still be taken, but none are added. */
   isSealed = false;
+  /** Whether the queue counts as full until the next `take`. It has no effect under `block`. */
+  isFrozen = false;
   /** This subscriber's index in its shard's list of subscribers. Set by the shard. */
   slot = -1;
 
@@ -130,6 +139,7 @@ export class Subscriber {
   readonly #endsAtDrop: boolean;
   readonly #queue = new Ring<Delivery | Deferred>();
   readonly #counters: DeliveryCounters;
+  readonly #memory: QueueMemory | undefined;
   /**
    * Number and size of the queued batches that are replayed history; the queue's limits do not
    * count them.
@@ -160,6 +170,7 @@ export class Subscriber {
     this.subjects = options.subjects ?? null;
     this.#endsAtDrop = options.endsAtDrop ?? false;
     this.#counters = counters;
+    this.#memory = options.memory;
   }
 
   /** Batches queued now, backlog included. */
@@ -210,6 +221,7 @@ export class Subscriber {
   take(maxEvents: number, maxBytes: number): Delivery[] {
     const taken: Delivery[] = [];
     const queued = this.#queue.length;
+    this.isFrozen = false;
     let events = 0;
     let bytes = 0;
     let after = 0;
@@ -236,18 +248,30 @@ export class Subscriber {
     return taken;
   }
 
+  /**
+   * Empties the queue, whose records are read from the log again. Returns `false` and does nothing
+   * if there is no log, or if publishers are to wait for these records.
+   */
+  rewind(): boolean {
+    const from = this.#queue.front?.base;
+    const holdsPublishers = this.policy === "block" && this.historyFrom === null;
+    if (from === undefined || holdsPublishers) return false;
+    if (this.#endsAtDrop && this.dropped > 0) {
+      // Its client will resume from the log anyway.
+      this.firstDroppedAt = from;
+    } else if (!this.shard.returnToHistory(this, from)) return false;
+    this.isComplete = false;
+    this.offered -= this.queuedRecords;
+    this.#clear();
+    return true;
+  }
+
   /** Ends the subscription: discards its queue and unblocks the shard. Only the shard calls it. */
   close(): void {
     if (!this.open) return;
     this.open = false;
     this.discarded = this.queuedRecords;
-    this.#counters.queueLength -= this.#queue.length;
-    this.#queue.clear();
-    this.queuedRecords = 0;
-    this.queuedBytes = 0;
-    this.#backlogEnvelopes = 0;
-    this.#backlogBytes = 0;
-    this.#checkAccount();
+    this.#clear();
     this.onReady = null;
     if (this.#behind) this.#reportRecovery();
   }
@@ -264,7 +288,35 @@ export class Subscriber {
     this.#backlogBytes = this.queuedBytes;
   }
 
+  #clear(): void {
+    this.#counters.queueLength -= this.#queue.length;
+    for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
+      this.#refer(next, -1);
+    }
+    this.#queue.clear();
+    this.queuedRecords = 0;
+    this.queuedBytes = 0;
+    this.#backlogEnvelopes = 0;
+    this.#backlogBytes = 0;
+    this.#checkAccount();
+  }
+
+  /** Charges a batch for its first reference, and releases it with its last. */
+  #refer(delivery: Delivery | Deferred, change: 1 | -1): void {
+    if (delivery instanceof Deferred) {
+      for (const envelope of delivery.retained) this.#refer(envelope, change);
+      return;
+    }
+    const { envelope } = delivery;
+    const before = envelope.references;
+    envelope.references += change;
+    if (before === 0 || envelope.references === 0) {
+      this.#memory?.chargeQueued(change * bodyBytes(envelope));
+    }
+  }
+
   #enqueue(delivery: Delivery | Deferred): void {
+    this.#refer(delivery, 1);
     this.#queue.push(delivery);
     this.queuedRecords += delivery.count;
     this.queuedBytes += bodyBytes(delivery);
@@ -274,6 +326,7 @@ export class Subscriber {
 
   #dequeue(delivery: Delivery | Deferred): void {
     this.#queue.shift();
+    this.#refer(delivery, -1);
     this.taken += delivery.count;
     this.queuedRecords -= delivery.count;
     const bytes = bodyBytes(delivery);
@@ -288,7 +341,7 @@ export class Subscriber {
   #fits(bytes: number): boolean {
     const live = this.#queue.length - this.#backlogEnvelopes;
     if (live === 0) return true;
-    return live < this.capacityEnvelopes &&
+    return !this.isFrozen && live < this.capacityEnvelopes &&
       this.queuedBytes - this.#backlogBytes + bytes <= this.budgetBytes;
   }
 

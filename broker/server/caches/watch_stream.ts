@@ -7,6 +7,8 @@ import type { Message } from "@felix/wire";
 import { StorageError } from "@felix/storage";
 import type { CacheChange, CacheWatch } from "@felix/storage";
 import type { SendStream } from "@felix/transport";
+import { MAX_PAGE_BYTES } from "../../core/mod.ts";
+import { emptyHold } from "../../memory/send_memory.ts";
 import type { Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import type { LogIdentity } from "../log_identity.ts";
@@ -32,6 +34,11 @@ const BEGINNING = ((): Uint8Array => {
 const RETAINED_BYTES = 2;
 /** The minimum interval and log growth between two progress messages to an idle watch. */
 const PROGRESS = { everyMs: 5000, offsets: 256 };
+/**
+ * A watch reads its history in turns, and is charged for the transport's buffer during each. If
+ * watches took turns page by page, all of them would fill that buffer at once.
+ */
+const TURN = { ms: 1000, bytes: 2 * 1024 * 1024 };
 
 export interface WatchStreamOptions {
   readonly id: bigint;
@@ -54,6 +61,8 @@ export class WatchStream implements Deliverer, Feed {
   readonly #watch: CacheWatch;
   readonly #options: WatchStreamOptions;
   readonly #onEnd: () => void;
+  /** The write in flight, and the page of history that it is from. */
+  readonly #hold = emptyHold();
   /** A write or read is in flight, or delivery has not begun yet. */
   #busy = true;
   #ended = false;
@@ -68,6 +77,7 @@ export class WatchStream implements Deliverer, Feed {
   #toldOffset: number;
   #toldMs = -Infinity;
   #isProgressDue = false;
+  #turnEndMs = -Infinity;
 
   /** `onEnd` is called once, when nothing more will be sent. */
   constructor(
@@ -114,6 +124,7 @@ export class WatchStream implements Deliverer, Feed {
     this.#ended = true;
     this.#watch.onReady = null;
     this.#watch.close();
+    this.#context.sending.resize(this.#hold, 0);
     this.#onEnd();
   }
 
@@ -151,12 +162,35 @@ export class WatchStream implements Deliverer, Feed {
     }
     const watch = this.#watch;
     const out = this.#next();
+    if (out === null) this.#context.sending.resize(this.#hold, this.#turnBytes);
     if (out !== null) this.#run(this.#write(out));
     else if (watch.ended) this.#end(this.#gone());
     else if (watch.missed !== null) {
       this.#context.metrics.cache.watchLagged++;
       this.#end({ type: "cache_watch_lagged", resume_from: BigInt(watch.missed) });
-    } else if (watch.behind) this.#run(watch.fetch());
+    } else if (watch.behind) this.#fetch();
+  }
+
+  /** Reads the next page of history, in this turn or the next. */
+  #fetch(): void {
+    const { sending, nowMs } = this.#context;
+    const watch = this.#watch;
+    const read = async (): Promise<void> => {
+      if (!this.#ended && !watch.ended) await watch.fetch();
+      this.#busy = false;
+      this.deliver();
+    };
+    const beginTurn = (): Promise<void> => {
+      this.#turnEndMs = nowMs() + TURN.ms;
+      return read();
+    };
+    this.#busy = true;
+    const reading = this.#turnBytes > 0 ? read() : sending.run(MAX_PAGE_BYTES, beginTurn);
+    reading.catch((error) => this.#unreadable(error));
+  }
+
+  get #turnBytes(): number {
+    return this.#watch.behind && this.#context.nowMs() < this.#turnEndMs ? TURN.bytes : 0;
   }
 
   #reportProgress(nowMs: number): void {
@@ -167,13 +201,13 @@ export class WatchStream implements Deliverer, Feed {
     this.deliver();
   }
 
-  /** Resumes delivery when `work` completes. Only a log read can reject. */
+  /** Resumes delivery when `work` completes. */
   #run(work: Promise<void>): void {
     this.#busy = true;
     work.then(() => {
       this.#busy = false;
       this.deliver();
-    }, (error) => this.#unreadable(error));
+    });
   }
 
   /** The frames of the next write; `null` if no change is queued. */
@@ -203,7 +237,10 @@ export class WatchStream implements Deliverer, Feed {
     const bytes = out.written().subarray(this.#ahead);
     this.#ahead = 0;
     this.#active = true;
+    const { sending } = this.#context;
+    sending.resize(this.#hold, bytes.length + this.#watch.pageBytes + this.#turnBytes);
     await this.#send(bytes);
+    sending.moved(this.#hold);
     if (!this.#ended) this.#context.writers.give(out);
   }
 

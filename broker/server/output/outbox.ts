@@ -28,12 +28,20 @@ export class WriterPool {
   }
 }
 
+/** What an outbox reports to its stream's session. */
+export interface OutboxListener {
+  /** The transport has taken bytes. */
+  onProgress(): void;
+  /** `queuedBytes` has changed. */
+  onQueued(bytes: number): void;
+}
+
 /** The ordered output of one stream. */
 export class Outbox {
   readonly #stream: SendStream;
   readonly #pool: WriterPool;
   readonly #budget: AnswerBudget;
-  readonly #onProgress: (() => void) | undefined;
+  readonly #listener: OutboxListener | undefined;
   /** Bytes currently charged to the budget. */
   #counted = 0;
   #next: ByteWriter | null = null;
@@ -43,15 +51,17 @@ export class Outbox {
   #waiters: (() => void)[] | null = null;
   #broken = false;
 
-  /**
-   * `budget` is shared by the streams of the connection. `onProgress` is called whenever the
-   * transport has taken bytes.
-   */
-  constructor(stream: SendStream, pool: WriterPool, budget: AnswerBudget, onProgress?: () => void) {
+  /** `budget` is shared by the streams of the connection. */
+  constructor(
+    stream: SendStream,
+    pool: WriterPool,
+    budget: AnswerBudget,
+    listener?: OutboxListener,
+  ) {
     this.#stream = stream;
     this.#pool = pool;
     this.#budget = budget;
-    this.#onProgress = onProgress;
+    this.#listener = listener;
   }
 
   /** The buffer to append the next frame to. Call `flush` after the last frame of a batch. */
@@ -105,7 +115,7 @@ export class Outbox {
 
   readonly #onWritten = (): void => {
     const out = this.#writing!;
-    this.#onProgress?.();
+    this.#listener?.onProgress();
     if (this.#sentBytes < out.length) return this.#writePart(out);
     this.#pool.give(out);
     this.#writing = null;
@@ -127,6 +137,7 @@ export class Outbox {
     if (queued === this.#counted) return;
     this.#budget.change(queued - this.#counted);
     this.#counted = queued;
+    this.#listener?.onQueued(queued);
   }
 
   #settled(): void {

@@ -7,7 +7,8 @@ import { encodeMessage } from "@felix/wire";
 import type { ByteWriter, Message } from "@felix/wire";
 import { StorageError } from "@felix/storage";
 import type { SendStream } from "@felix/transport";
-import type { Delivery, Subscriber } from "../../core/mod.ts";
+import { type Delivery, MAX_PAGE_BYTES, type Subscriber } from "../../core/mod.ts";
+import { emptyHold, LARGE_BYTES, type QueueOwner, STALLED_MS } from "../../memory/send_memory.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
 import type { Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
@@ -31,6 +32,9 @@ const MAX_QUIET_MS = 30_000;
 /** How often a subscriber whose filters match nothing learns that the shard has advanced. */
 const POSITION_MS = 5000;
 
+/** A queue of this size holds more than the pages that a replay reads ahead. */
+const LAGGING_BYTES = 2 * 1024 * 1024;
+
 /** The optional fields and messages that a subscription's client supports. */
 export interface EventStreamContent extends FrameContent {
   /** Whether dropping an event ends the stream with `subscription_lagged`. */
@@ -49,7 +53,7 @@ export interface EventStreamOptions extends EventStreamContent {
 }
 
 /** Writes the events of one subscription until either side ends it. */
-export class EventStream implements Deliverer, Feed {
+export class EventStream implements Deliverer, Feed, QueueOwner {
   readonly client: ClientInfo;
   readonly #context: BrokerContext;
   readonly #stream: SendStream;
@@ -58,6 +62,10 @@ export class EventStream implements Deliverer, Feed {
   readonly #tenant: TenantRow;
   readonly #onEnd: () => void;
   readonly #sinceMs: number;
+  /** The write in flight, unless other subscribers share its bytes. */
+  readonly #hold = emptyHold();
+  /** When the write of events that is in flight began; `Infinity` if there is none. */
+  #writeMs = Infinity;
   #scratch: ByteWriter | null = null;
   /** A write is in flight, or delivery has not begun yet. */
   #busy = true;
@@ -97,6 +105,7 @@ export class EventStream implements Deliverer, Feed {
     this.#onEnd = onEnd;
     this.#sinceMs = context.nowMs();
     this.#positionDueMs = this.#sinceMs + POSITION_MS;
+    context.sending.queues.add(this);
     subscriber.onReady = (): void => {
       if (!this.#busy) context.turn.deliverLater(this);
     };
@@ -110,6 +119,24 @@ export class EventStream implements Deliverer, Feed {
   /** The subscriber's queue, the next offset to write, and when the subscription began. */
   get status(): { subscriber: Subscriber; next: number; sinceMs: number } {
     return { subscriber: this.#subscriber, next: this.#next, sinceMs: this.#sinceMs };
+  }
+
+  isStalled(nowMs: number): boolean {
+    return nowMs - this.#writeMs >= STALLED_MS;
+  }
+
+  get isLagging(): boolean {
+    const { queuedBytes, historyFrom } = this.#subscriber;
+    return historyFrom === null && queuedBytes >= LAGGING_BYTES;
+  }
+
+  rewind(): void {
+    // The last message of a stream that is ending counts on the delivery of its queue.
+    if (!this.#ending && this.#subscriber.rewind()) this.#context.sending.measures.rewind++;
+  }
+
+  freeze(): void {
+    this.#subscriber.isFrozen = true;
   }
 
   /** Writes the hello, which must come before anything else on the stream. Never rejects. */
@@ -144,6 +171,8 @@ export class EventStream implements Deliverer, Feed {
     if (this.#ended) return;
     this.#ended = true;
     clearTimeout(this.#delay);
+    this.#context.sending.queues.delete(this);
+    this.#context.sending.resize(this.#hold, 0);
     this.#subscriber.onReady = null;
     this.#onEnd();
   }
@@ -184,9 +213,13 @@ export class EventStream implements Deliverer, Feed {
   deliver(): void {
     if (this.#busy || this.#ended) return;
     const bytes = this.#nextWrite();
-    const { wantsHistory } = this.#subscriber;
-    if (wantsHistory && !this.#fetching && !this.#ending) this.#fetchHistory();
+    const { sending } = this.#context;
+    const { wantsHistory, historyFrom } = this.#subscriber;
+    const mayFetch = wantsHistory && !this.#fetching && !this.#ending;
+    if (mayFetch && (bytes === null || !sending.isScarce)) this.#fetchHistory();
     if (bytes === null) return this.#idle();
+    if (this.#scratch !== null || historyFrom !== null) sending.resize(this.#hold, bytes.length);
+    this.#writeMs = this.#context.nowMs();
     this.#busy = true;
     this.#active = true;
     this.#stream.write(bytes).then(this.#onWritten, this.#onStopped);
@@ -268,12 +301,16 @@ export class EventStream implements Deliverer, Feed {
   #fetchHistory(): void {
     this.#fetching = true;
     const { shard, subjects } = this.#subscriber;
-    // While a scan waits for its turn, the log may start to follow another leader.
-    const replay = () => this.#ending ? Promise.resolve() : shard.replay(this.#subscriber);
-    (subjects === null ? replay() : this.#context.scans.run(replay)).then(() => {
-      this.#fetching = false;
-      this.deliver();
-    }, (error) => this.#historyLost(error));
+    const { sending, scans } = this.#context;
+    const replay = () =>
+      sending.run(MAX_PAGE_BYTES, async () => {
+        // While a read waits for its turn, the log may start to follow another leader.
+        if (this.#ending) return;
+        await shard.replay(this.#subscriber, sending.isScarce ? LARGE_BYTES : undefined);
+        this.#fetching = false;
+        this.deliver();
+      });
+    (subjects === null ? replay() : scans.run(replay)).catch((error) => this.#historyLost(error));
   }
 
   /**
@@ -296,6 +333,8 @@ export class EventStream implements Deliverer, Feed {
   }
 
   readonly #onWritten = (): void => {
+    this.#writeMs = Infinity;
+    this.#context.sending.resize(this.#hold, 0);
     if (this.#scratch !== null) {
       this.#context.writers.give(this.#scratch);
       this.#scratch = null;

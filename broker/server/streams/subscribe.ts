@@ -75,6 +75,7 @@ export async function subscribe(
     policy: context.settings.subQueuePolicy,
     capacityEnvelopes: capacityOf(context, request),
     budgetBytes: context.settings.subscriberQueueBytes,
+    memory: context.sending,
   });
   if (result.kind !== "subscribed") {
     connection.releaseSubscription(id);

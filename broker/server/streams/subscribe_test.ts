@@ -7,6 +7,7 @@ import { runInNewContext } from "node:vm";
 import type { SendStream } from "@felix/transport";
 import { streamIn } from "../../core/testing/core_fixture.ts";
 import { StreamRegistry } from "../../core/mod.ts";
+import { SendMemory } from "../../memory/send_memory.ts";
 import { createBrokerMetrics } from "../../metrics/counters.ts";
 import { AnswerBudget } from "../output/answer_budget.ts";
 import { watchCache } from "../caches/cache_watch.ts";
@@ -28,7 +29,13 @@ const pool = new WriterPool();
 function contextOf(): BrokerContext {
   const streams = new StreamRegistry();
   streamIn(streams);
-  const watch = { resumeOffset: 0, take: () => undefined, missed: null, close: () => {} };
+  const watch = {
+    resumeOffset: 0,
+    pageBytes: 0,
+    take: () => undefined,
+    missed: null,
+    close: () => {},
+  };
   const log = { watch: () => ({ kind: "watching", watch }) };
   const cache = { definition: { shards: 1 }, logs: [{ served: log }] };
   return {
@@ -36,6 +43,7 @@ function contextOf(): BrokerContext {
     metrics: createBrokerMetrics({ tenantMetricsMax: 1 }),
     settings: { subQueuePolicy: "drop_new", subscriberQueueCapacity: 8, subscriberQueueBytes: 8 },
     writers: pool,
+    sending: new SendMemory(),
     nextSubscriptionId: () => 1n,
     nowMs: () => 0,
     wallMs: () => 0,

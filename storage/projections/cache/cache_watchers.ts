@@ -196,6 +196,7 @@ export class CacheWatch {
   #past: Past | null;
   #page: CacheChange[] = [];
   #pageAt = 0;
+  #pageBytes = 0;
   #live: CacheChange[] = [];
   #liveAt = 0;
   #liveBytes = 0;
@@ -260,9 +261,15 @@ export class CacheWatch {
     return this.#page.length - this.#pageAt + this.#live.length - this.#liveAt;
   }
 
+  /** The memory of the page of history that is being taken. */
+  get pageBytes(): number {
+    return this.#pageBytes;
+  }
+
   /** The next change; `undefined` if none is ready. */
   take(): CacheChange | undefined {
     if (this.#pageAt < this.#page.length) return this.#page[this.#pageAt++];
+    if (this.#pageAt > 0) this.#setPage([]);
     if (this.#past !== null || this.#liveAt === this.#live.length) return undefined;
     const change = this.#live[this.#liveAt++]!;
     this.#liveBytes -= bytesOf(change);
@@ -280,10 +287,9 @@ export class CacheWatch {
   async fetch(): Promise<void> {
     const past = this.#past;
     if (past === null) return;
-    this.#pageAt = 0;
-    this.#page = [];
+    this.#setPage([]);
     try {
-      this.#page = past.kind === "changes" ? await this.#changes(past) : await this.#values(past);
+      this.#setPage(past.kind === "changes" ? await this.#changes(past) : await this.#values(past));
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== "trimmed") throw error;
       this.#past = null;
@@ -323,6 +329,12 @@ export class CacheWatch {
   close(): void {
     this.onClose?.();
     this.onClose = null;
+  }
+
+  #setPage(page: CacheChange[]): void {
+    this.#page = page;
+    this.#pageAt = 0;
+    this.#pageBytes = page.reduce((sum, change) => sum + bytesOf(change), 0);
   }
 
   #lose(from: number): void {

@@ -105,7 +105,10 @@ for (const hasNonces of [false, true]) {
       const jobs = Array.from({ length }, (_, at) => {
         return job("", { id: producer + at, dueMs: 2 ** 42, ...hasNonces && { nonce: at + 1 } });
       });
-      return world.groups.jobs.add({ producer, sequence: 1, jobs, source: world.source }, "workers");
+      return world.groups.jobs.add(
+        { producer, sequence: 1, jobs, source: world.source },
+        "workers",
+      );
     };
     await send("first", 800);
     await world.groups.actions.drain(world.group(), undefined, true);

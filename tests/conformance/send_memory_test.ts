@@ -1,0 +1,72 @@
+// Readers of a broker whose send memory is used up (spec/operations.md §3.15).
+
+import { assert, assertEquals, assertLess } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { IN_MEMORY } from "../support/permissions.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+import { concat, json } from "./frames.ts";
+import { RawConnection } from "./raw_client.ts";
+
+const MIB = 2 ** 20;
+/** Leaves less than 3 MiB for sending. */
+const SMALL = { FELIX_MEMORY_BYTES: `${128 * MIB}` };
+const USED = "felix_send_memory_bytes";
+const MEASURES = "felix_send_memory_measures_total";
+
+for (const policy of ["drop_new", "block"]) {
+  Deno.test(`stalled ${policy} subscribers share their batches, and miss nothing`, async () => {
+    const env = { ...SMALL, FELIX_SUB_QUEUE_POLICY: policy };
+    await using broker = await DevBroker.start({ durable: true, env });
+    await using client = await connectTo(broker);
+    await using raw = await RawConnection.connect(broker);
+    const stalled = [await raw.subscribe(), await raw.subscribe(), await raw.subscribe()];
+    const numbers = Array.from({ length: 56 }, (_, at) => at);
+    for (const at of numbers) {
+      await client.stream("events").publish(new Uint8Array(MIB / 4).fill(at));
+    }
+    assertLess(await broker.metric(USED), 16 * MIB);
+    if (policy === "block") assertEquals(await broker.metric(MEASURES), 0);
+    else await poll(async () => await broker.metric(MEASURES) > 0);
+    for (const { events } of stalled) {
+      assertEquals((await events.events(numbers.length)).map(([first]) => first), numbers);
+    }
+    await poll(async () => await broker.metric(USED) === 0);
+  });
+}
+
+for (const durable of [false, true]) {
+  const kind = durable ? "a durable" : "an in-memory";
+  Deno.test(`a large get of ${kind} cache waits, and no later write overtakes it`, async () => {
+    await using broker = await DevBroker.start({ durable, env: SMALL });
+    await using client = await connectTo(broker);
+    await client.cache("sessions").put("large", new Uint8Array(6_000_000));
+    const names = { tenant_id: "t1", namespace: "default", cache: "sessions", key: "large" };
+    const get = { type: "cache_get", ...names, request_id: 1 };
+    const put = { type: "cache_put", ...names, value: "", request_id: 2, ttl_ms: null };
+    await using raw = await RawConnection.connect(broker);
+    const stalled = await raw.stream();
+    const reader = await raw.stream();
+    await stalled.send(json(get));
+    await poll(async () => await broker.metric(USED) > 6 * MIB);
+    await reader.ask({ ...get, key: "small" });
+    assertEquals(await broker.metric(MEASURES), 0);
+
+    await reader.send(concat(json(get), json(put)));
+    assertEquals(`${(await reader.message())["value"]}`.length, 8_000_000);
+    assertEquals((await reader.message())["type"], "cache_ok");
+    // On a real clock, the first reader may have counted as stalled before the second asked.
+    assert(!IN_MEMORY || await broker.metric(MEASURES) === 1);
+    stalled.cancel();
+    await poll(async () => await broker.metric(USED) === 0);
+  });
+}
+
+Deno.test("a mirror holds no page once it is complete", async () => {
+  await using broker = await DevBroker.start({ durable: true, env: SMALL });
+  await using client = await connectTo(broker);
+  const cache = client.cache("sessions");
+  for (const key of "abcd") await cache.put(key, new Uint8Array(MIB / 2));
+  await Promise.all([1, 2, 3, 4].map(async () => (await cache.mirror({ prefix: "" })).ready));
+  await poll(async () => await broker.metric(USED) === 0);
+});
