@@ -1,5 +1,6 @@
 // Fills a broker with delayed jobs, keys, counters and cached values at once, and prints its
-// resident memory at the first refusal, and once it refuses every kind. Run with
+// resident memory at the first refusal, and once it refuses every kind. Then it measures the
+// readers of `memory_readers.ts`. Run with
 // `deno task bench memory-limit [MIB...] [--only KIND]`. It reads the peak from Linux's `/proc`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
@@ -8,6 +9,7 @@ import { FelixError } from "@felix/client/errors";
 import { parseArgs } from "node:util";
 import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
+import { measureReaders, READERS } from "./memory_readers.ts";
 
 const MIB = 2 ** 20;
 const BATCH = 1000;
@@ -65,10 +67,17 @@ const { values: { only }, positionals } = parseArgs({
   allowPositionals: true,
 });
 const kinds = Object.keys(KINDS).filter((kind) => only === undefined || kind === only);
+const readers = Object.keys(READERS).filter((kind) => [undefined, "readers", kind].includes(only));
 const limitsMib = positionals.length === 0 ? [512, 2048] : positionals.map(Number);
-if (kinds.length === 0 || !limitsMib.every((mib) => Number.isInteger(mib) && mib > 0)) {
-  console.error(`usage: memory-limit [MIB...] [--only ${Object.keys(KINDS).join("|")}]`);
+if (
+  kinds.length + readers.length === 0 || !limitsMib.every((mib) => Number.isInteger(mib) && mib > 0)
+) {
+  const names = [...Object.keys(KINDS), "readers", ...Object.keys(READERS)];
+  console.error(`usage: memory-limit [MIB...] [--only ${names.join("|")}]`);
   Deno.exit(2);
 }
-console.log("Limit | When | Stored | Job memory | Key memory | Values | Resident | Peak");
-for (const limitMib of limitsMib) await fill(limitMib, kinds);
+if (kinds.length > 0) {
+  console.log("Limit | When | Stored | Job memory | Key memory | Values | Resident | Peak");
+  for (const limitMib of limitsMib) await fill(limitMib, kinds);
+}
+if (readers.length > 0) await measureReaders(Math.min(...limitsMib), readers);
