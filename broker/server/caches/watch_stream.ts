@@ -7,7 +7,7 @@ import type { Message } from "@felix/wire";
 import { StorageError } from "@felix/storage";
 import type { CacheChange, CacheWatch } from "@felix/storage";
 import type { SendStream } from "@felix/transport";
-import { MAX_PAGE_BYTES } from "../../core/mod.ts";
+import { HistoryTurns } from "../../memory/history_turns.ts";
 import { emptyHold } from "../../memory/send_memory.ts";
 import type { Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
@@ -34,11 +34,6 @@ const BEGINNING = ((): Uint8Array => {
 const RETAINED_BYTES = 2;
 /** The minimum interval and log growth between two progress messages to an idle watch. */
 const PROGRESS = { everyMs: 5000, offsets: 256 };
-/**
- * A watch reads its history in turns, and is charged for the transport's buffer during each. If
- * watches took turns page by page, all of them would fill that buffer at once.
- */
-const TURN = { ms: 1000, bytes: 2 * 1024 * 1024 };
 
 export interface WatchStreamOptions {
   readonly id: bigint;
@@ -63,6 +58,7 @@ export class WatchStream implements Deliverer, Feed {
   readonly #onEnd: () => void;
   /** The write in flight, and the page of history that it is from. */
   readonly #hold = emptyHold();
+  readonly #turns: HistoryTurns;
   /** A write or read is in flight, or delivery has not begun yet. */
   #busy = true;
   #ended = false;
@@ -77,7 +73,6 @@ export class WatchStream implements Deliverer, Feed {
   #toldOffset: number;
   #toldMs = -Infinity;
   #isProgressDue = false;
-  #turnEndMs = -Infinity;
 
   /** `onEnd` is called once, when nothing more will be sent. */
   constructor(
@@ -93,6 +88,7 @@ export class WatchStream implements Deliverer, Feed {
     this.#options = options;
     this.client = options.client;
     this.#onEnd = onEnd;
+    this.#turns = new HistoryTurns(context);
     this.#toldOffset = watch.behind ? 0 : watch.resumeOffset;
     watch.onReady = (): void => {
       if (watch.ended) options.identity?.freeze();
@@ -173,24 +169,18 @@ export class WatchStream implements Deliverer, Feed {
 
   /** Reads the next page of history, in this turn or the next. */
   #fetch(): void {
-    const { sending, nowMs } = this.#context;
     const watch = this.#watch;
     const read = async (): Promise<void> => {
       if (!this.#ended && !watch.ended) await watch.fetch();
       this.#busy = false;
       this.deliver();
     };
-    const beginTurn = (): Promise<void> => {
-      this.#turnEndMs = nowMs() + TURN.ms;
-      return read();
-    };
     this.#busy = true;
-    const reading = this.#turnBytes > 0 ? read() : sending.run(MAX_PAGE_BYTES, beginTurn);
-    reading.catch((error) => this.#unreadable(error));
+    this.#turns.run(read).catch((error) => this.#unreadable(error));
   }
 
   get #turnBytes(): number {
-    return this.#watch.behind && this.#context.nowMs() < this.#turnEndMs ? TURN.bytes : 0;
+    return this.#watch.behind ? this.#turns.bytes : 0;
   }
 
   #reportProgress(nowMs: number): void {

@@ -7,7 +7,8 @@ import { encodeMessage } from "@felix/wire";
 import type { ByteWriter, Message } from "@felix/wire";
 import { StorageError } from "@felix/storage";
 import type { SendStream } from "@felix/transport";
-import { type Delivery, MAX_PAGE_BYTES, type Subscriber } from "../../core/mod.ts";
+import type { Delivery, Subscriber } from "../../core/mod.ts";
+import { HistoryTurns } from "../../memory/history_turns.ts";
 import { emptyHold, LARGE_BYTES, type QueueOwner, STALLED_MS } from "../../memory/send_memory.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
 import type { Feed } from "../connection.ts";
@@ -64,6 +65,7 @@ export class EventStream implements Deliverer, Feed, QueueOwner {
   readonly #sinceMs: number;
   /** The write in flight, unless other subscribers share its bytes. */
   readonly #hold = emptyHold();
+  readonly #turns: HistoryTurns;
   /** When the write of events that is in flight began; `Infinity` if there is none. */
   #writeMs = Infinity;
   #scratch: ByteWriter | null = null;
@@ -103,6 +105,7 @@ export class EventStream implements Deliverer, Feed, QueueOwner {
     this.#subscriber = subscriber;
     this.#tenant = context.metrics.tenants.row(subscriber.shard.stream.definition.tenant);
     this.#onEnd = onEnd;
+    this.#turns = new HistoryTurns(context);
     this.#sinceMs = context.nowMs();
     this.#positionDueMs = this.#sinceMs + POSITION_MS;
     context.sending.queues.add(this);
@@ -217,8 +220,9 @@ export class EventStream implements Deliverer, Feed, QueueOwner {
     const { wantsHistory, historyFrom } = this.#subscriber;
     const mayFetch = wantsHistory && !this.#fetching && !this.#ending;
     if (mayFetch && (bytes === null || !sending.isScarce)) this.#fetchHistory();
+    const ownBytes = this.#scratch !== null || historyFrom !== null ? bytes?.length ?? 0 : 0;
+    sending.resize(this.#hold, ownBytes + (historyFrom === null ? 0 : this.#turns.bytes));
     if (bytes === null) return this.#idle();
-    if (this.#scratch !== null || historyFrom !== null) sending.resize(this.#hold, bytes.length);
     this.#writeMs = this.#context.nowMs();
     this.#busy = true;
     this.#active = true;
@@ -303,7 +307,7 @@ export class EventStream implements Deliverer, Feed, QueueOwner {
     const { shard, subjects } = this.#subscriber;
     const { sending, scans } = this.#context;
     const replay = () =>
-      sending.run(MAX_PAGE_BYTES, async () => {
+      this.#turns.run(async () => {
         // While a read waits for its turn, the log may start to follow another leader.
         if (this.#ending) return;
         await shard.replay(this.#subscriber, sending.isScarce ? LARGE_BYTES : undefined);
@@ -334,7 +338,7 @@ export class EventStream implements Deliverer, Feed, QueueOwner {
 
   readonly #onWritten = (): void => {
     this.#writeMs = Infinity;
-    this.#context.sending.resize(this.#hold, 0);
+    this.#context.sending.moved(this.#hold);
     if (this.#scratch !== null) {
       this.#context.writers.give(this.#scratch);
       this.#scratch = null;
