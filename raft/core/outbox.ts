@@ -23,6 +23,11 @@ export class Outbox {
   #held: { readonly after: number; readonly message: Message }[] = [];
   #sendable: Message[] = [];
 
+  /** Whether a write has been taken, and is not fsynced yet. */
+  get isWriting(): boolean {
+    return this.#taken > this.#durable;
+  }
+
   /** Adds a record to the next write. */
   save(record: JournalRecord): void {
     if (record.kind === "hard_state") {
@@ -43,7 +48,7 @@ export class Outbox {
 
   /** Returns the next write; `null` if nothing is pending or a write is in flight. */
   takeWrite(): Write | null {
-    if (this.#records.length === 0 || this.#taken > this.#durable) return null;
+    if (this.#records.length === 0 || this.isWriting) return null;
     const records = this.#records;
     this.#records = [];
     return { sequence: ++this.#taken, records };

@@ -57,6 +57,8 @@ export class RaftCore {
   /** The commit index last written to the journal as a startup hint. */
   #hinted: number;
   #hintedMs: number;
+  /** When the group was first seen to commit without the write in flight; otherwise `null`. */
+  #overtakenMs: number | null = null;
 
   constructor(options: CoreOptions) {
     const { id, timing, random, restored, nowMs, level, limits = MESSAGE_LIMITS } = options;
@@ -110,6 +112,14 @@ export class RaftCore {
     return Math.min(this.#state.commit, this.#state.log.durable);
   }
 
+  /**
+   * How long the write in flight has lasted since a majority fsynced entries that this member has
+   * not. It compares disks, so it stays small if all are equally slow, and 0 for a sole member.
+   */
+  get diskLagMs(): number {
+    return this.#overtakenMs === null ? 0 : this.#state.nowMs - this.#overtakenMs;
+  }
+
   /** The newest snapshot, taken here or received. */
   get snapshot(): Snapshot | null {
     return this.#state.log.snapshot;
@@ -136,6 +146,7 @@ export class RaftCore {
   tick(nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);
+    this.#watchDisk();
     if (state.leadership !== null) {
       if (nowMs >= state.leadership.heartbeatDueMs) beginRound(state);
     } else if (nowMs >= state.electionDueMs) electionTimeout(state);
@@ -250,6 +261,15 @@ export class RaftCore {
     this.#advance(nowMs);
     state.outbox.persisted(sequence);
     state.log.endWrite();
+    this.#overtakenMs = null;
+  }
+
+  /** A leader applies only what it has fsynced, so it resigns if its disk holds up the group. */
+  #watchDisk(): void {
+    const { outbox, commit, leaderCommit, log, nowMs, timing, role } = this.#state;
+    const committed = role === "leader" ? commit : Math.max(commit, leaderCommit);
+    if (outbox.isWriting && committed > log.durable) this.#overtakenMs ??= nowMs;
+    if (this.diskLagMs > timing.electionMaxMs) this.resign();
   }
 
   /** Advances the clock. A leader that was paused too long steps down before handling input. */

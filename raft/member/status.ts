@@ -93,6 +93,7 @@ export function whyNotReady(
   const { leader, commit, leaderCommit, log, rejoin, role } = replica.core.state;
   const { voters, learners } = log.configuration;
   if (diskIsFull) return "the disk is full";
+  if (replica.core.diskLagMs > 2 * timing.electionMaxMs) return "the disk does not respond";
   if (replica.halted) return "a command needs a newer build";
   if (rejoin !== null) return "the member lost its volume and is catching up";
   if (leader === 0) return "no leader is known";

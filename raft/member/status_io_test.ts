@@ -42,3 +42,16 @@ Deno.test("raft member: a heartbeat from before a snapshot does not keep it read
   sendHeartbeat();
   await poll(() => member.notReady === null, { what: "a known lag" });
 });
+
+Deno.test("raft member: not ready while the group commits without its disk", async () => {
+  await using group = await TestGroup.of(3);
+  const { member, sendHeartbeat } = await restartAlone(group);
+  const { replica } = member.loop!;
+  // The write of the new term is taken here, so it never completes.
+  sendHeartbeat();
+  replica.take();
+  replica.tick(performance.now());
+  assertEquals(member.notReady, null);
+  replica.tick(performance.now() + 100_000);
+  assertEquals(member.notReady, "the disk does not respond");
+});

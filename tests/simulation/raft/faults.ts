@@ -41,6 +41,9 @@ const FAULTS: Readonly<Record<Fault, (world: World) => void | Promise<void>>> = 
   transfer: ({ members }) => {
     for (const member of members.values()) member.feed((replica) => replica.transfer());
   },
+  hung_disk: (world) => {
+    anyMember(world).hungUntilMs = world.queue.now + world.random.between(1000, 6000);
+  },
   slow_disk: (world) => {
     const member = anyMember(world);
     member.slowestSyncMs = 2000;

@@ -10,7 +10,8 @@ export type Fault =
   | "wipe"
   | "membership"
   | "transfer"
-  | "slow_disk";
+  | "slow_disk"
+  | "hung_disk";
 
 /** The conditions of a run. Times are in milliseconds. */
 export interface Profile {
@@ -73,7 +74,7 @@ export const PROFILES: readonly Profile[] = [
   { ...CALM, name: "lossy", lost: 0.2, doubled: 0.1, late: 0.03 },
   { ...ROUGH, name: "partition", faults: ["partition"], pauseMs: 2000 },
   { ...ROUGH, name: "crash", faults: ["crash"] },
-  { ...ROUGH, name: "disk", faults: ["slow_disk", "crash"], journals: true },
+  { ...ROUGH, name: "disk", faults: ["slow_disk", "hung_disk", "crash"], journals: true },
   { ...ROUGH, name: "freeze", faults: ["freeze", "transfer"] },
   { ...ROUGH, name: "membership", faults: ["membership", "crash", "partition"], pauseMs: 1000 },
   { ...ROUGH, name: "wipe", faults: ["wipe", "crash", "freeze"] },

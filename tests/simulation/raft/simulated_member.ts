@@ -35,6 +35,8 @@ export class SimulatedMember {
   machine: RegisterMachine;
   /** Maximum duration of an fsync in milliseconds. */
   slowestSyncMs = 5;
+  /** No write completes before this time. */
+  hungUntilMs = 0;
   #writing: Write | null = null;
   /** Events queued while the process is frozen; `null` when it is not. */
   #backlog: (() => void)[] | null = null;
@@ -175,7 +177,8 @@ export class SimulatedMember {
   #write(write: Write): void {
     const { queue, random } = this.world;
     this.#writing = write;
-    queue.after(random.between(0.05, this.slowestSyncMs), async () => {
+    const hungMs = Math.max(0, this.hungUntilMs - queue.now);
+    queue.after(hungMs + random.between(0.05, this.slowestSyncMs), async () => {
       if (this.#writing !== write) return;
       this.#writing = null;
       if (this.#journal !== null) await this.#journal.write(write.records);
