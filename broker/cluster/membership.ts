@@ -75,6 +75,8 @@ interface Registered extends Terms {
 /** Used until the control plane's first response. */
 export const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
 const REGISTER_TIMEOUT_MS = 5000;
+/** A failover waits for a suspicion, so it is repeated this fast while a Raft election may last. */
+const ELECTION = { retryMs: 150, retries: 20 };
 
 export class Membership {
   readonly lease = new Lease();
@@ -91,6 +93,8 @@ export class Membership {
    */
   #features: ReadonlySet<string> = new Set();
   #beatNow = new AbortController();
+  /** Unlike `#beatNow`, this also ends the backoff after a failed heartbeat. */
+  #suspectsChanged = new AbortController();
 
   constructor(options: MembershipOptions) {
     this.#options = options;
@@ -114,7 +118,9 @@ export class Membership {
   suspect(nodes: readonly string[]): void {
     const isChanged = new Set(nodes).symmetricDifference(new Set(this.#suspects)).size > 0;
     this.#suspects = nodes;
-    if (isChanged) this.beatNow();
+    if (!isChanged) return;
+    this.#suspectsChanged.abort();
+    this.beatNow();
   }
 
   /** Sends the next heartbeat now. */
@@ -198,10 +204,11 @@ export class Membership {
     const { registration: { node_id }, controlPlane, counters, log, now } = this.#options;
     const path = `/v1/nodes/${encodeURIComponent(node_id)}/heartbeat`;
     for (let failures = 0; !signal.aborted;) {
-      const beatNow = failures === 0 ? [this.#beatNow.signal] : [];
-      await this.#options.sleep(this.#delayMs(failures), AbortSignal.any([signal, ...beatNow]));
+      const wake = failures === 0 ? this.#beatNow : this.#suspectsChanged;
+      await this.#options.sleep(this.#delayMs(failures), AbortSignal.any([signal, wake.signal]));
       if (signal.aborted) break;
       this.#beatNow = new AbortController();
+      this.#suspectsChanged = new AbortController();
       const sent = now();
       const timeoutMs = heartbeatTimeoutMs(this.#terms.expiry_timeout_ms);
       try {
@@ -253,6 +260,8 @@ export class Membership {
   }
 
   #delayMs(failures: number): number {
+    const mayBeElecting = failures > 0 && failures <= ELECTION.retries;
+    if (mayBeElecting && this.#suspects.length > 0) return ELECTION.retryMs;
     return heartbeatDelayMs(this.#times, failures, this.#options.random());
   }
 }

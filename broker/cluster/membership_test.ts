@@ -77,6 +77,13 @@ Deno.test("membership: an unreachable leader is reported at once and repeatedly"
   ]);
 });
 
+Deno.test("membership: a suspicion is repeated quickly, for as long as an election", async () => {
+  const { asked, run, membership } = play([registered(7), ...Array<Reply>(22).fill("away")]);
+  membership.suspect(["b2"]);
+  await run();
+  assertEquals(asked.slice(-3).map((line) => line.split(" ")[1]), ["2850", "3000", "3600"]);
+});
+
 Deno.test("membership: a broker that was forgotten or declared dead registers again", async () => {
   const gone: Reply = [404, { code: "not_found" }];
   const { asked, run } = play([registered(1), gone, registered(2), beat("down"), registered(3)]);

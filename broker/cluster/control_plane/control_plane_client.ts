@@ -1,6 +1,6 @@
 // Sends requests to whichever control plane instance responds (spec/controlplane.md §11.1). Rule: a
 // 4xx response is final, since every instance would give it; after a 5xx or a timeout the next
-// instance is tried.
+// instance is tried. No request waits for an instance that is known to fail while another is left.
 
 import { reasonOf } from "@felix/service";
 
@@ -27,13 +27,38 @@ export interface ControlPlaneOptions {
   readonly fetch: typeof fetch;
 }
 
+/** A request in flight to one instance. */
+interface Attempt {
+  /** The instance's index in `urls`. */
+  readonly at: number;
+  readonly isRead: boolean;
+  readonly abort: AbortController;
+}
+
 export class ControlPlane {
   readonly #options: ControlPlaneOptions;
   /** Index in `urls` of the instance to try first: the last one that responded. */
   #at = 0;
+  /** Indexes of the instances on silent machines. */
+  #avoided: readonly number[] = [];
+  /** The attempts in flight whose request has another instance left to try. */
+  readonly #attempts = new Set<Attempt>();
 
   constructor(options: ControlPlaneOptions) {
     this.#options = options;
+  }
+
+  /** Tries the instances on `hosts` last, and stops waiting for those that are newly named. */
+  avoid(hosts: readonly string[]): void {
+    const { urls } = this.#options;
+    const named = urls.flatMap((url, at) =>
+      hosts.includes(URL.parse(url)?.hostname ?? url) ? [at] : []
+    );
+    const avoided = named.length < urls.length ? named : [];
+    for (const { at, abort } of this.#attempts) {
+      if (avoided.includes(at) && !this.#avoided.includes(at)) abort.abort();
+    }
+    this.#avoided = avoided;
   }
 
   /**
@@ -53,8 +78,15 @@ export class ControlPlane {
     let why = "";
     const given = token?.(signal);
     const bearer = given instanceof Promise ? await given : given;
-    for (let attempt = 0; attempt < urls.length && !signal.aborted; attempt++) {
-      const base = urls[this.#at]!.replace(/\/+$/, "");
+    // Each request has its own order, so that concurrent failures skip no instance.
+    const first = this.#at;
+    let untried = urls.map((_, turn) => (first + turn) % urls.length);
+    while (untried.length > 0 && !signal.aborted) {
+      const at = untried.find((each) => !this.#avoided.includes(each)) ?? untried[0]!;
+      untried = untried.filter((each) => each !== at);
+      const base = urls[at]!.replace(/\/+$/, "");
+      const attempt: Attempt = { at, isRead: method === "GET", abort: new AbortController() };
+      if (untried.length > 0) this.#attempts.add(attempt);
       try {
         const response = await fetch(base + path, {
           method,
@@ -64,11 +96,13 @@ export class ControlPlane {
           },
           signal: AbortSignal.any([
             signal,
+            attempt.abort.signal,
             AbortSignal.timeout(Math.min(timeoutMs, LONGEST_TIMER_MS)),
           ]),
           ...(body === undefined ? {} : { body: JSON.stringify(body) }),
         });
         const text = await response.text();
+        if (response.status < 500 && at !== first) this.#leave(first, at);
         if (response.ok) return JSON.parse(response.status === 204 ? "null" : text) as Answer;
         why = `${method} ${path}: ${response.status} ${text.slice(0, 200)}`;
         if (response.status === 401) this.#options.refused?.();
@@ -76,9 +110,19 @@ export class ControlPlane {
       } catch (error) {
         if (error instanceof ControlPlaneError) throw error;
         why = `request for ${path} to ${base} failed: ${reasonOf(error)}`;
+      } finally {
+        this.#attempts.delete(attempt);
       }
-      this.#at = (this.#at + 1) % urls.length;
+      if (this.#at === at) this.#at = (at + 1) % urls.length;
     }
     throw new ControlPlaneError(why, null);
+  }
+
+  /** Changes to an instance that works. A long poll at the failed one would miss every change. */
+  #leave(failed: number, working: number): void {
+    this.#at = working;
+    for (const { at, isRead, abort } of this.#attempts) {
+      if (at === failed && isRead) abort.abort();
+    }
   }
 }

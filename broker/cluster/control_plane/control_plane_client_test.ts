@@ -102,3 +102,33 @@ Deno.test("control plane: a timeout beyond the timer limit does not fire at once
   await plane.ask("GET", "/x", { ...options(), timeoutMs: 2 ** 31 + 5000 });
   assertEquals(waits, [true]);
 });
+
+/** Instance `a` never responds to `/poll`, and fails other requests; `b` works. */
+function withSilentInstance(): ControlPlane {
+  const { fetch } = network({ a: 503, b: 200 });
+  return new ControlPlane({
+    urls: URLS,
+    token: null,
+    fetch(input: URL | RequestInfo, init?: RequestInit) {
+      if (input !== "http://a/poll") return fetch(input);
+      return new Promise((_, reject) => init?.signal?.addEventListener("abort", reject));
+    },
+  });
+}
+
+const longPoll = (plane: ControlPlane) =>
+  plane.ask("GET", "/poll", { timeoutMs: Infinity, signal: AbortSignal.timeout(10_000) });
+
+Deno.test("control plane: no request waits for the instance on a silent machine", async () => {
+  const plane = withSilentInstance();
+  const waiting = longPoll(plane);
+  plane.avoid(["a"]);
+  assertEquals(await Promise.all([waiting, longPoll(plane)]), [{ from: "b" }, { from: "b" }]);
+});
+
+Deno.test("control plane: a long poll leaves an instance that fails other requests", async () => {
+  const plane = withSilentInstance();
+  const waiting = longPoll(plane);
+  await plane.ask("GET", "/x", options());
+  assertEquals(await waiting, { from: "b" });
+});

@@ -223,6 +223,12 @@ export class ClusterMap implements ClusterView {
     return this.#brokers.get(node)?.peer_addr ?? null;
   }
 
+  /** The hosts under which clients and brokers reach broker `node`. */
+  hostsOf(node: string): string[] {
+    const { addr, peer_addr } = this.#brokers.get(node) ?? {};
+    return [addr, peer_addr].flatMap((address) => address?.replace(/:\d+$/, "") ?? []);
+  }
+
   /** Whether `node` is in this broker's region, or in a region that this one has a bridge to. */
   mayForwardTo(node: string): boolean {
     const own = this.#brokers.get(this.self.node_id)?.region;

@@ -339,7 +339,10 @@ export class ClusterNode {
         isValid: membership.lease.isValid(instant()),
         usableMs: membership.lease.usableMs,
       })),
-      this.#peers?.watchLeaders(signal, (nodes) => membership.suspect(nodes)),
+      this.#peers?.watchLeaders(signal, (nodes) => {
+        this.#controlPlane.avoid(nodes.flatMap((node) => this.map.hostsOf(node)));
+        membership.suspect(nodes);
+      }),
       this.isCatchingUp && this.#catchUp(),
     ]);
   }
