@@ -459,3 +459,13 @@ Deno.test("failover: a three-replica shard replaces a deregistered leader at onc
     assertEquals([cluster.at("s").leader === old, replicasOf(cluster).length], [false, 3]);
   }
 });
+
+Deno.test("failover: the shards of a stopped broker change their leader only once", () => {
+  const cluster = placed(["a", "b", "c"], { ...QUORUM, shards: 12 });
+  cluster.report("s");
+  cluster.settle();
+  cluster.report("s", { offsets: { a: 5000, b: 5000, c: 4999 } });
+  cluster.set("left", ["a"]);
+  cluster.pass();
+  assertEquals(cluster.leads(), { a: 0, b: 6, c: 6 });
+});

@@ -4,6 +4,7 @@
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { leaderCapacity } from "../choose.ts";
+import { currentReport } from "../evidence.ts";
 import type { Broker } from "../fleet.ts";
 import { bytesOf, MIN_SHARD_BYTES } from "../machine_loads.ts";
 import type { Pass } from "../pass.ts";
@@ -43,6 +44,23 @@ export function leadsTooManyBytes(
   if (!fleet.balancesReplicas || load.disk === undefined || shard.owner.factor === 1) return false;
   const bytes = load.ledBytes + moreBytes;
   return bytes > LED_SHARE * load.capacityBytes && bytes > fleet.shareBytes(load);
+}
+
+/**
+ * Narrows the candidates to lead a `Quorum` shard to those that are in sync and under their share,
+ * if there are any. Balancing would take the shard from the others again.
+ */
+export function preferUnderShare(
+  pass: Pass,
+  shard: Shard,
+  ids: readonly string[],
+): readonly string[] {
+  if (!shard.owner.isQuorum) return ids;
+  const inSync = currentReport(pass.input, shard)?.caught_up ?? [];
+  const preferred = ids.filter((id) =>
+    inSync.includes(id) && pass.fleet.availability(shard, id) === "live" && isUnderShare(pass, id)
+  );
+  return preferred.length > 0 ? preferred : ids;
 }
 
 /** Whether a worker, or its machine, leads more than its share of one stream or cache. */

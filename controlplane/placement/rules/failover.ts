@@ -15,6 +15,7 @@ import {
 } from "../evidence.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
+import { preferUnderShare } from "./balance.ts";
 
 const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
   const availability = fleet.availability(shard, id);
@@ -118,7 +119,7 @@ export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment)
   // has not replicated yet.
   const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
     ? leader
-    : furthest(pass.fleet, shard, successors(pass, shard, current));
+    : furthest(pass.fleet, shard, preferUnderShare(pass, shard, successors(pass, shard, current)));
   if (heir === undefined) {
     const isOnly = members(current).length === 1;
     return unplaceable(isOnly ? UNPLACEABLE.ownerGone : UNPLACEABLE.noCaughtUp);

@@ -8,6 +8,7 @@ import type { Decision } from "../decision.ts";
 import { currentReport, isHalted, isNear, isSuspected } from "../evidence.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
+import { preferUnderShare } from "./balance.ts";
 import { beginMove } from "./start_move.ts";
 
 /** Moves the leadership to an in-sync follower. Nothing is copied, so no move limit applies. */
@@ -26,6 +27,6 @@ export function planImpairedLeader(
     fleet.availability(shard, id) === "live" && isBetter(id) && !isHalted(shard, id) &&
     !isSuspected(input, id, leader) && isNear(report, id, input.policy.fenceMaxLagRecords)
   );
-  const successor = furthest(fleet, shard, followers);
+  const successor = furthest(fleet, shard, preferUnderShare(pass, shard, followers));
   return successor === undefined ? null : beginMove(pass, shard, current, successor, "drain");
 }
