@@ -92,6 +92,7 @@ export class Membership {
    * (spec/controlplane.md §7.6).
    */
   #features: ReadonlySet<string> = new Set();
+  #reached: Readonly<Record<string, number>> | undefined;
   #beatNow = new AbortController();
   /** Unlike `#beatNow`, this also ends the backoff after a failed heartbeat. */
   #suspectsChanged = new AbortController();
@@ -121,6 +122,13 @@ export class Membership {
     if (!isChanged) return;
     this.#suspectsChanged.abort();
     this.beatNow();
+  }
+
+  /** Sets the incarnations of the peers that have responded. A handover may be waiting for it. */
+  reach(peers: Readonly<Record<string, number>>): void {
+    const isNew = Object.keys(peers).some((node) => peers[node] !== this.#reached?.[node]);
+    this.#reached = peers;
+    if (isNew) this.beatNow();
   }
 
   /** Sends the next heartbeat now. */
@@ -239,7 +247,7 @@ export class Membership {
   }
 
   #beatOf(incarnation: number, sent: Instant): object {
-    const beat = { incarnation, health: this.#options.health?.(sent) };
+    const beat = { incarnation, health: this.#options.health?.(sent), reached: this.#reached };
     return this.#suspects.length === 0 ? beat : { ...beat, suspects: this.#suspects };
   }
 

@@ -6,6 +6,7 @@
 export class LeaderWatch {
   readonly #windowMs: number;
   #heardMs = new Map<string, number>();
+  readonly #reached = new Map<string, number>();
 
   constructor(windowMs: number) {
     this.#windowMs = windowMs;
@@ -15,6 +16,9 @@ export class LeaderWatch {
   watch(leaders: Iterable<string>, nowMs: number): void {
     const heardMs = (node: string) => this.#heardMs.get(node) ?? nowMs;
     this.#heardMs = new Map(Array.from(leaders, (node) => [node, heardMs(node)]));
+    for (const node of this.#reached.keys()) {
+      if (!this.#heardMs.has(node)) this.#reached.delete(node);
+    }
   }
 
   /**
@@ -30,6 +34,16 @@ export class LeaderWatch {
   /** Records contact with a leader. */
   heard(node: string, nowMs: number): void {
     if (this.#heardMs.has(node)) this.#heardMs.set(node, nowMs);
+  }
+
+  /** Records the response to a ping that was sent after `node` had registered as `incarnation`. */
+  answered(node: string, incarnation: number): void {
+    if (incarnation > (this.#reached.get(node) ?? 0)) this.#reached.set(node, incarnation);
+  }
+
+  /** The newest incarnation of each watched broker that has responded. */
+  get reached(): Record<string, number> {
+    return Object.fromEntries(this.#reached);
   }
 
   /** Records that a leader's process has ended; it is suspected until heard from again. */

@@ -4,16 +4,15 @@
 
 import type { HealthReport } from "../model/node_schemas.ts";
 import type { Lifecycle, Node } from "../model/records.ts";
-import type { NodeIncarnation } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { FleetView } from "./fleet_view.ts";
 import type { LeaderRequests } from "./leader_requests.ts";
 import { NodeLiveness } from "./node_liveness.ts";
-import type { Clocks, LivenessSettings } from "./node_liveness.ts";
+import type { Clocks, Contacts, LivenessSettings } from "./node_liveness.ts";
 
-export interface Heartbeat extends NodeIncarnation {
+export interface Heartbeat extends Contacts {
   /** Shard leaders that the broker cannot reach. */
   readonly suspects: readonly string[];
   readonly health?: HealthReport | undefined;

@@ -22,8 +22,15 @@ export interface Clocks {
   readonly wallMs: () => number;
 }
 
+/** The sender of a heartbeat, and the peers that have responded to it. */
+export interface Contacts extends NodeIncarnation {
+  /** The newest incarnation of each such peer; absent if the broker does not report them. */
+  readonly reached?: Readonly<Record<string, number>> | undefined;
+}
+
 interface Heard {
   readonly incarnation: number;
+  readonly reached: Contacts["reached"];
   atMs: number;
   /** Peers that the broker cannot reach. */
   suspects: readonly string[];
@@ -41,12 +48,13 @@ export class NodeLiveness {
     this.health = new FleetHealth(settings.expiryTimeoutMs);
   }
 
-  /** Records a heartbeat; returns whether it reports a peer as newly unreachable. */
-  hear(beat: NodeIncarnation, suspects: readonly string[], nowMs: number): boolean {
-    const { incarnation } = beat;
-    const before = this.#heard.get(beat.node_id)?.suspects ?? [];
-    this.#heard.set(beat.node_id, { incarnation, atMs: nowMs, suspects });
-    return suspects.some((id) => !before.includes(id));
+  /** Records a heartbeat; returns whether it reports a peer as newly unreachable or reached. */
+  hear(beat: Contacts, suspects: readonly string[], nowMs: number): boolean {
+    const { incarnation, reached } = beat;
+    const before = this.#heard.get(beat.node_id);
+    this.#heard.set(beat.node_id, { incarnation, atMs: nowMs, suspects, reached });
+    return suspects.some((id) => !before?.suspects.includes(id)) ||
+      Object.entries(reached ?? {}).some(([id, newest]) => newest !== before?.reached?.[id]);
   }
 
   /** Milliseconds since the last heartbeat, or since this leader began tracking the broker. */
@@ -54,7 +62,7 @@ export class NodeLiveness {
     const { node_id, status: { incarnation } } = node;
     const heard = this.#heard.get(node_id);
     if (heard?.incarnation === incarnation) return nowMs - heard.atMs;
-    this.#heard.set(node_id, { incarnation, atMs: nowMs, suspects: [] });
+    this.#heard.set(node_id, { incarnation, atMs: nowMs, suspects: [], reached: {} });
     return 0;
   }
 
@@ -79,6 +87,15 @@ export class NodeLiveness {
     );
   }
 
+  /** For each broker, the restarted brokers that it is not known to have reached since. */
+  unreached(nodes: readonly Node[]): Map<string, string[]> {
+    const restarted = nodes.filter(({ status }) => status.incarnation > 1);
+    return new Map([...this.#heard].map(([by, { reached }]) => [
+      by,
+      restarted.filter((node) => !hasReached(reached, node)).map(({ node_id }) => node_id),
+    ]));
+  }
+
   /** The serving brokers among `nodes` that have been silent for too long, in their order. */
   expired(nodes: Iterable<Node>, nowMs: number): NodeIncarnation[] {
     const { expiryTimeoutMs, regrantMarginMs } = this.#settings;
@@ -91,4 +108,9 @@ export class NodeLiveness {
     }
     return gone;
   }
+}
+
+/** Whether a broker has reached the present process of `node`, or does not report such contacts. */
+function hasReached(reached: Contacts["reached"], { node_id, status }: Node): boolean {
+  return reached === undefined || (reached[node_id] ?? 0) >= status.incarnation;
 }

@@ -136,6 +136,7 @@ export class ShardPlacement {
       paused: state.placement.paused,
       nowMillis,
       suspects: heard.suspects(nodes, now),
+      unreached: heard.unreached(nodes),
       impaired: heard.health.impaired(nodes),
       drained: new Set(nodes.map(({ node_id }) => node_id).filter((id) => isDrained(state, id))),
       disks: heard.health.disks(nodes),

@@ -61,6 +61,11 @@ export function isSuspected({ suspects = {} }: PlacementInput, id: string, by: s
   return Object.hasOwn(suspects, by) && suspects[by]!.includes(id);
 }
 
+/** Whether broker `by` has not reached broker `id` since its restart, whatever its reports show. */
+export function isUnreached({ unreached }: PlacementInput, id: string, by: string): boolean {
+  return unreached?.get(by)?.includes(id) ?? false;
+}
+
 /** Last known durable offset of a replica; -1 if none was ever reported. */
 export function lastOffset(report: ReplicaReport | undefined, id: string): number {
   const offsets = report?.offsets ?? {};

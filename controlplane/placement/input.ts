@@ -115,6 +115,8 @@ export interface PlacementInput {
   readonly nowMillis: number;
   /** By reporting broker: the brokers it cannot reach, according to a fresh heartbeat. */
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
+  /** For each broker, the restarted brokers that it is not known to have reached since. */
+  readonly unreached?: ReadonlyMap<string, readonly string[]>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
   readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
   /** Brokers that were drained and not activated. One that is live has restarted since. */

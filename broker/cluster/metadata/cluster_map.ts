@@ -62,6 +62,8 @@ export interface KnownBroker extends BrokerAddress {
   readonly isRoutable: boolean;
   /** Set if the broker has stopped in good order. */
   readonly hasLeft?: true;
+  /** The number of the broker's latest registration. It is not saved. */
+  readonly incarnation?: number;
   /** Id of the broker's data directory. */
   readonly store_id?: string;
   /** The address that other brokers connect to. */
@@ -221,6 +223,11 @@ export class ClusterMap implements ClusterView {
   /** The peer address of broker `node`; `null` if the broker is unknown. */
   peerAddressOf(node: string): string | null {
     return this.#brokers.get(node)?.peer_addr ?? null;
+  }
+
+  /** The number of the latest known registration of broker `node`; 0 if none is known. */
+  registrationOf(node: string): number {
+    return this.#brokers.get(node)?.incarnation ?? 0;
   }
 
   /** The hosts under which clients and brokers reach broker `node`. */
@@ -384,7 +391,7 @@ export class ClusterMap implements ClusterView {
       streams: [...this.streams.values()],
       caches: [...this.caches.values()],
       assignments: [...this.assignments.values()],
-      brokers: [...this.#brokers.values()],
+      brokers: Array.from(this.#brokers.values(), ({ incarnation: _, ...saved }) => saved),
       features: [...this.features],
       ...this.clusterId !== undefined && { clusterId: this.clusterId },
       revocations: Array.from(this.revocations.values(), ({ id }) => id),

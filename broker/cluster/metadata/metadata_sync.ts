@@ -53,6 +53,7 @@ interface NodePage {
       readonly status?: {
         readonly store_id?: string;
         readonly kafka_id?: number;
+        readonly incarnation?: number;
         readonly lifecycle?: string;
       };
     };
@@ -236,6 +237,7 @@ async function listBrokers(ask: Ask): Promise<KnownBroker[]> {
         addr,
         peer_addr,
         isRoutable,
+        ...status?.incarnation !== undefined && { incarnation: status.incarnation },
         ...left,
         ...store,
         ...regions,

@@ -339,9 +339,10 @@ export class ClusterNode {
         isValid: membership.lease.isValid(instant()),
         usableMs: membership.lease.usableMs,
       })),
-      this.#peers?.watchLeaders(signal, (nodes) => {
+      this.#peers?.watchLeaders(signal, (nodes, reached) => {
         this.#controlPlane.avoid(nodes.flatMap((node) => this.map.hostsOf(node)));
         membership.suspect(nodes);
+        membership.reach(reached);
       }),
       this.isCatchingUp && this.#catchUp(),
     ]);

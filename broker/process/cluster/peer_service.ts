@@ -128,14 +128,17 @@ export class PeerService {
   }
 
   /** Pings peers and passes the unreachable ones to `report` each round, until `signal` aborts. */
-  async watchLeaders(signal: AbortSignal, report: (nodes: string[]) => void): Promise<void> {
+  async watchLeaders(
+    signal: AbortSignal,
+    report: (suspects: string[], reached: Record<string, number>) => void,
+  ): Promise<void> {
     const { suspectAfterMs } = this.#options.settings.internal;
     if (this.replicas === null || suspectAfterMs === 0) return;
     const watch = new LeaderWatch(suspectAfterMs);
     const checkMs = Math.min(suspectAfterMs / CHECKS_PER_PERIOD, MAX_CHECK_MS);
     this.#onGone = (node) => {
       watch.gone(node);
-      report(watch.suspects(performance.now()));
+      report(watch.suspects(performance.now()), watch.reached);
     };
     while (!signal.aborted) {
       const sentMs = performance.now();
@@ -143,12 +146,14 @@ export class PeerService {
       const nodes = this.replicas.peers();
       watch.watch(nodes, performance.now());
       for (const node of nodes) {
+        const incarnation = this.#options.map.registrationOf(node);
         // Count any response within the suspicion timeout as alive, because a busy broker may
         // respond late.
         void this.#peers!.ping(node, suspectAfterMs).then((isThere) => {
           if (!isThere) return;
           const nowMs = performance.now();
           watch.heard(node, nowMs);
+          watch.answered(node, incarnation);
           const sinceMs = Math.min(sentMs, this.#peers!.heldSinceMs(node));
           this.slowLinks.sample(node, nowMs - sinceMs, nowMs);
         });
@@ -160,7 +165,7 @@ export class PeerService {
         if (movedMs > sentMs) watch.heard(node, movedMs);
       }
       watch.excuse(performance.now() - dueMs, performance.now());
-      report(watch.suspects(performance.now()));
+      report(watch.suspects(performance.now()), watch.reached);
     }
     this.#onGone = null;
   }

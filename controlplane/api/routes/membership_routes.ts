@@ -113,6 +113,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     body: z.object({
       incarnation: Count,
       suspects: z.array(z.string()).default([]),
+      reached: z.record(z.string(), Count).optional(),
       health: HealthReportBody.optional(),
     }),
     answers: { 200: json(MemberStatusBody, "The broker's state and lease") },

@@ -14,6 +14,7 @@ import {
   isHaltedNow,
   isNear,
   isSuspected,
+  isUnreached,
   learnerOf,
 } from "../evidence.ts";
 import type { StepAction } from "../input.ts";
@@ -117,7 +118,9 @@ function planStaged(
     const move = afterFailure(failure, current);
     return { action: failure, assignment: revise(current, replicas, current.state, move) };
   }
-  if (isNear(currentReport(pass.input, shard), successor, policy.fenceMaxLagRecords)) {
+  const isReady = !isUnreached(pass.input, successor, current.leader) &&
+    isNear(currentReport(pass.input, shard), successor, policy.fenceMaxLagRecords);
+  if (isReady) {
     const assignment = revise(current, current.replicas, "draining", current);
     return { action: "fence", assignment };
   }

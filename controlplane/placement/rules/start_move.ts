@@ -15,7 +15,14 @@ import {
 import { furthest, hasCapacity } from "../choose.ts";
 import { followersUnder } from "./cut_over.ts";
 import { type Decision, revise, WAITING, waiting, type Write } from "../decision.ts";
-import { currentReport, isHalted, isNear, isSuspected, mayReceive } from "../evidence.ts";
+import {
+  currentReport,
+  isHalted,
+  isNear,
+  isSuspected,
+  isUnreached,
+  mayReceive,
+} from "../evidence.ts";
 import { type Pass, startOrWait } from "../pass.ts";
 import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
@@ -31,7 +38,8 @@ export function beginMove(
   const { input } = pass;
   const isMember = current.replicas.includes(destination);
   const report = currentReport(input, shard);
-  const isReady = isMember && isNear(report, destination, input.policy.fenceMaxLagRecords);
+  const isReady = isMember && !isUnreached(input, destination, current.leader) &&
+    isNear(report, destination, input.policy.fenceMaxLagRecords);
   const replicas = isMember ? current.replicas : [...current.replicas, destination];
   const assignment = revise(current, replicas, isReady ? "draining" : current.state, {
     successor: destination,
@@ -132,8 +140,13 @@ export function planLeaderMove(
   }
   const destination = chooseDestination(pass, shard, current, report, reason);
   if (destination === undefined) return mayStay ? null : waiting(WAITING.noDestination);
-  if (!current.replicas.includes(destination) && !isSettled(shard)) {
+  const isMember = current.replicas.includes(destination);
+  if (!isMember && !isSettled(shard)) {
     return mayStay ? null : waiting(WAITING.settling);
+  }
+  if (mayStay && isMember && isUnreached(input, destination, leader)) {
+    queueMove(pass, leader, destination);
+    return waiting(WAITING.catchingUp);
   }
   const decision = startOrWait(pass, beginMove(pass, shard, current, destination, reason));
   if (decision.assignment === undefined) queueMove(pass, leader, destination);

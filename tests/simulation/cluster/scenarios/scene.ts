@@ -87,6 +87,11 @@ export function nextLeader(cluster: SimulatedCluster, name: string, former: Simu
   }, { deadlineMs: 60_000, everyMs: 50, what: `a leader other than ${former.id}` });
 }
 
+/** The generation of every shard, which any step of a move or failover changes. */
+export async function generations(cluster: SimulatedCluster): Promise<number[]> {
+  return (await cluster.assignments()).map(({ generation }) => generation);
+}
+
 /** Moves shard 0 of `name`, and waits until `destination` leads it. */
 export async function moveTo(
   cluster: SimulatedCluster,
