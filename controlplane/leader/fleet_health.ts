@@ -2,11 +2,12 @@
 // §7.8). It is never written to the Raft log. Broker clocks are compared using the leader's
 // monotonic clock, so the leader's wall clock has no vote.
 
-import { workerOf } from "@felix/service";
+import { machineOf, workerOf } from "@felix/service";
 import type { HealthReport, NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
-import type { DiskSpace } from "../placement/input.ts";
+import type { DiskSpace, Impairment } from "../placement/input.ts";
 import type { NodeIncarnation } from "../state/command.ts";
+import { type MachineReport, SickMachines } from "./sick_machines.ts";
 
 /** Two clocks agree if they differ by at most this many milliseconds. */
 export const CLOCK_TOLERANCE_MS = 5000;
@@ -36,6 +37,7 @@ interface Reported {
 /** The latest report of each broker. Times are monotonic milliseconds. */
 export class FleetHealth {
   readonly #reported = new Map<string, Reported>();
+  readonly #sick = new SickMachines();
   readonly #maxAgeMs: number;
 
   /** Clock reports older than `maxAgeMs` do not count toward the majority. */
@@ -58,10 +60,33 @@ export class FleetHealth {
     return impairmentIn(before?.report) !== impairmentIn(report);
   }
 
+  /**
+   * Compares the machines with one another. `lostPeers` has an entry for each broker that was heard
+   * recently: the brokers that have stopped responding to it without shutting down.
+   */
+  compare(
+    nodes: readonly Node[],
+    lostPeers: ReadonlyMap<string, readonly string[]>,
+    nowMs: number,
+  ): void {
+    const reports = new Map<string, MachineReport>();
+    for (const [machine, workers] of Map.groupBy(nodes, ({ node_id }) => machineOf(node_id))) {
+      const heard = workers.filter(({ node_id }) => lostPeers.has(node_id));
+      const lost = heard.flatMap(({ node_id }) => lostPeers.get(node_id) ?? []);
+      reports.set(machine, {
+        isHeard: heard.length > 0,
+        hasSlowDisk: heard.some((node) => this.#of(node)?.report?.slow_fsync_ms !== undefined),
+        suspects: new Set(lost.map(machineOf).filter((other) => other !== machine)),
+      });
+    }
+    this.#sick.observe(reports, nowMs);
+  }
+
   /** The brokers that should not lead, and why. */
-  impaired(nodes: Iterable<Node>): Map<string, "clock" | "disk"> {
+  impaired(nodes: Iterable<Node>, nowMs: number): Map<string, Impairment> {
     return new Map([...nodes].flatMap((node) => {
-      const impairment = impairmentIn(this.#of(node)?.report);
+      const impairment = impairmentIn(this.#of(node)?.report) ??
+        this.#sick.sicknessOf(machineOf(node.node_id), nowMs);
       return impairment === null ? [] : [[node.node_id, impairment] as const];
     }));
   }

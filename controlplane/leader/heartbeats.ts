@@ -98,6 +98,7 @@ export class Heartbeats {
     const nowMs = this.#clocks.nowMs();
     if (liveness.hear(beat, beat.suspects, nowMs)) this.suspected?.();
     if (liveness.health.hear(beat, beat.health, nowMs)) this.suspected?.();
+    liveness.judge(this.#store.state.nodes.values(), nowMs);
     const leadership = this.#leadership;
     await this.#store.barrier();
     const lifecycle = this.#lifecycleOf(beat);

@@ -87,6 +87,22 @@ export class NodeLiveness {
     );
   }
 
+  /** Updates the judgment of which machines are sick; call it after each heartbeat. */
+  judge(nodes: Iterable<Node>, nowMs: number): void {
+    const present = [...nodes].filter(({ status }) => status.lifecycle !== "left");
+    const byId = new Map(present.map((node) => [node.node_id, node]));
+    const lostPeers = new Map<string, string[]>();
+    for (const [by, suspects] of Object.entries(this.suspects(present, nowMs))) {
+      // A broker that has shut down, or has only just started, is silent for a good reason.
+      const hasFailed = (id: string): boolean => {
+        const node = byId.get(id);
+        return node !== undefined && hasReached(this.#heard.get(by)?.reached ?? {}, node);
+      };
+      lostPeers.set(by, suspects.filter(hasFailed));
+    }
+    this.health.compare(present, lostPeers, nowMs);
+  }
+
   /** For each broker, the restarted brokers that it is not known to have reached since. */
   unreached(nodes: readonly Node[]): Map<string, string[]> {
     const restarted = nodes.filter(({ status }) => status.incarnation > 1);

@@ -137,7 +137,7 @@ export class ShardPlacement {
       nowMillis,
       suspects: heard.suspects(nodes, now),
       unreached: heard.unreached(nodes),
-      impaired: heard.health.impaired(nodes),
+      impaired: heard.health.impaired(nodes, now),
       drained: new Set(nodes.map(({ node_id }) => node_id).filter((id) => isDrained(state, id))),
       disks: heard.health.disks(nodes),
       balancesReplicas: state.features.has(REPLICA_BALANCE_FEATURE) ||

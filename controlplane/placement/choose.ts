@@ -74,7 +74,7 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
   const withCapacity = narrowed(
     fleet.eligible(shard).filter(hasCapacity),
     ({ id }) => fleet.isHealthy(id),
-    ({ id }) => !fleet.isLastResort(id),
+    ({ id }) => !fleet.isAvoided(id),
     ({ id }) => fleet.loads.hasRoom(shard, id),
   );
   if (fleet.hasWorkers) {
@@ -146,7 +146,7 @@ export function chooseFollowers(
   return set.slice(1);
 }
 
-/** The best replica to lead: a live one, if possible no last resort; then by offset and score. */
+/** The best replica to lead: a live one, if possible not avoided; then by offset and score. */
 export function furthest(
   fleet: Fleet,
   shard: Shard,
@@ -155,12 +155,12 @@ export function furthest(
   const ranked = ids.map((id) => ({
     id,
     live: fleet.availability(shard, id) === "live" ? 1 : 0,
-    lastResort: fleet.isLastResort(id) ? 1 : 0,
+    avoided: fleet.isAvoided(id) ? 1 : 0,
     offset: lastOffset(shard.report, id),
     score: fleet.score(shard, id),
   }));
   ranked.sort((a, b) =>
-    b.live - a.live || a.lastResort - b.lastResort || b.offset - a.offset ||
+    b.live - a.live || a.avoided - b.avoided || b.offset - a.offset ||
     (a.score < b.score ? 1 : a.score > b.score ? -1 : 0) ||
     (a.id < b.id ? 1 : -1)
   );

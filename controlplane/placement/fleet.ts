@@ -5,7 +5,7 @@
 import { machineOf } from "@felix/service";
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { learnerOf } from "./evidence.ts";
-import type { PlacementInput } from "./input.ts";
+import type { Impairment, PlacementInput } from "./input.ts";
 import { type MachineLoad, MachineLoads } from "./machine_loads.ts";
 import { nodeHash, score } from "./score.ts";
 import { compareText, type Shard } from "./shard.ts";
@@ -32,7 +32,7 @@ export interface Broker {
   readonly availability: NodeAvailability;
   readonly silentMs: number;
   /** Why the broker should not lead; `undefined` if it may. */
-  readonly impairment: "clock" | "disk" | undefined;
+  readonly impairment: Impairment | undefined;
   /** Relative placement weight; with 0, no new shards are placed on the broker. */
   readonly weight: number;
   readonly maxRoles: number;
@@ -101,6 +101,8 @@ export class Fleet {
   readonly #receiving = new Set<string>();
   /** Whether any machine has several workers that take shards. */
   readonly hasWorkers: boolean;
+  /** Whether any broker that takes shards is slow or unsteady. */
+  readonly hasSick: boolean;
   /** Brokers that hold fewer replicas than this are preferred as leaders of new shards. */
   readonly cap: number;
   /** Target maximum of shards led per broker. */
@@ -118,6 +120,7 @@ export class Fleet {
     this.#lastResorts = lastResorts(input, all);
     this.hasWorkers = new Set(this.#eligible.map(({ machine }) => machine)).size <
       this.#eligible.length;
+    this.hasSick = this.#eligible.some(({ id }) => this.isSick(id));
     this.#bridges = new Set(
       input.policy.bridges.map(({ source, destination }) => `${source}>${destination}`),
     );
@@ -157,7 +160,14 @@ export class Fleet {
 
   /** Whether a broker's clock and disk allow it to lead. */
   isHealthy(id: string): boolean {
-    return this.#byId.get(id)?.impairment === undefined;
+    const impairment = this.#byId.get(id)?.impairment;
+    return impairment !== "clock" && impairment !== "disk";
+  }
+
+  /** Whether a broker is slow or unsteady, and leads only what no other can. */
+  isSick(id: string): boolean {
+    const impairment = this.#byId.get(id)?.impairment;
+    return impairment === "slow" || impairment === "unsteady";
   }
 
   /** Whether a broker has restarted since its drain, and gets only what no other can take. */
@@ -165,9 +175,14 @@ export class Fleet {
     return this.#lastResorts.has(id);
   }
 
-  /** Whether a broker takes a share of the load: it is healthy, and not a last resort. */
+  /** Whether a broker can lead, but any other is preferred. */
+  isAvoided(id: string): boolean {
+    return this.isSick(id) || this.isLastResort(id);
+  }
+
+  /** Whether a broker takes a share of the load: it has no impairment, and is no last resort. */
   isFavoured(id: string): boolean {
-    return this.isHealthy(id) && !this.isLastResort(id);
+    return this.isHealthy(id) && !this.isAvoided(id);
   }
 
   /** Whether broker `id` can serve the shard; `draining` if its region is not allowed for it. */

@@ -118,7 +118,7 @@ export interface PlacementInput {
   /** For each broker, the restarted brokers that it is not known to have reached since. */
   readonly unreached?: ReadonlyMap<string, readonly string[]>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
-  readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
+  readonly impaired?: ReadonlyMap<string, Impairment>;
   /** Brokers that were drained and not activated. One that is live has restarted since. */
   readonly drained?: ReadonlySet<string>;
   /** The disk of each broker that has sent a heartbeat; `null` if it does not report its disk. */
@@ -169,3 +169,9 @@ export interface PlannedStep {
   /** Why the shard is waiting or cannot be placed. */
   readonly reason?: string;
 }
+
+/**
+ * Why a broker should not lead. With a wrong `clock` or a full `disk` it cannot do so fully.
+ * If its disk is `slow`, or it is `unsteady` and fails repeatedly, other brokers do it better.
+ */
+export type Impairment = "clock" | "disk" | "slow" | "unsteady";

@@ -34,6 +34,7 @@ export const SEVERITIES = {
   few_machines: "notice",
   few_replicas: "notice",
   broker_last_resort: "notice",
+  broker_unsteady: "notice",
   move_dropped: "notice",
   disk_mostly_used: "notice",
   job_memory_low: "notice",

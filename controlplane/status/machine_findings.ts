@@ -49,7 +49,7 @@ export function* memberFindings(group: Group | null): Generator<Observation> {
 
 /** Findings about the brokers; `health` holds their last health reports, by id. */
 export function* brokerFindings(
-  { nodes, nowMillis, policy, paused, drained }: PlacementInput,
+  { nodes, nowMillis, policy, paused, drained, impaired }: PlacementInput,
   health: ReadonlyMap<string, NodeHealth | undefined>,
 ): Generator<Observation> {
   // Report a silent broker before its registration expires, but tolerate one lost heartbeat.
@@ -70,6 +70,7 @@ export function* brokerFindings(
     if (isUp(node) && node.status.lifecycle === "live" && drained?.has(node_id)) {
       found.push(ofLastResort(node, name));
     }
+    if (isUp(node) && impaired?.get(node_id) === "unsteady") found.push(ofUnsteady(name));
     for (const finding of found) {
       const key = `${machineOf(node_id)} ${finding.code}`;
       if (!reported.has(key)) yield { ...finding, node_id, host };
@@ -111,6 +112,14 @@ function ofStopped({ node_id, status }: Node, name: string, isMachineUp: boolean
     problem,
     advice: "read its log and start it; if it is permanently gone, remove it",
     command: `felix cluster remove ${machineOf(node_id)}`,
+  };
+}
+
+function ofUnsteady(name: string): Observation {
+  return {
+    code: "broker_unsteady",
+    problem: `${name} has stopped responding repeatedly, and leads only what no other broker can`,
+    advice: "check its network, memory and log; it gets its leaders back once it has been steady",
   };
 }
 

@@ -11,11 +11,15 @@ import {
   isHaltedNow,
   isRestart,
   isSuspected,
+  learnerOf,
   members,
 } from "../evidence.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 import { preferUnderShare } from "./balance.ts";
+
+/** How long a leader with a slow disk has to finish the writes that it accepted before a fence. */
+const SLOW_HANDOVER_MS = 3000;
 
 const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
   const availability = fleet.availability(shard, id);
@@ -104,22 +108,43 @@ function isHandedOver({ fleet }: Pass, shard: Shard, current: ShardAssignment): 
     report.caught_up.includes(successor) && fleet.availability(shard, successor) === "live";
 }
 
+/**
+ * Whether a handover has stopped writes, and waits for the leader's slow disk. Draining takes many
+ * fsyncs there, whereas the followers of a `Quorum` shard can elect the successor without any.
+ */
+function isHandoverOverdue(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { leader, state, successor, move_started_at_millis = Infinity } = current;
+  if (state !== "draining" || pass.fleet.broker(leader)?.impairment !== "slow") return false;
+  if (!shard.owner.isQuorum || successor === undefined || learnerOf(current) !== undefined) {
+    return false;
+  }
+  const electors = successors(pass, shard, current);
+  return electors.includes(successor) && 2 * electors.length > voters(current).length &&
+    pass.input.nowMillis - move_started_at_millis >= SLOW_HANDOVER_MS;
+}
+
 /** Whether a durable shard needs another leader at once. */
 export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   if (isHandedOver(pass, shard, current)) return false;
   return pass.fleet.availability(shard, current.leader) === "gone" ||
     isHaltedNow(shard, current.leader) || hasLeft(pass, shard, current) ||
-    hasRestarted(shard, current) || isDeposed(pass, shard, current);
+    hasRestarted(shard, current) || isDeposed(pass, shard, current) ||
+    isHandoverOverdue(pass, shard, current);
+}
+
+function chooseHeir(pass: Pass, shard: Shard, current: ShardAssignment): string | undefined {
+  // A leader that only restarted leads again: its log is the longest, and may have records that it
+  // has not replicated yet.
+  if (hasRestarted(shard, current) && isServing(pass, shard, current.leader)) return current.leader;
+  if (isHandoverOverdue(pass, shard, current)) return current.successor;
+  const candidates = preferUnderShare(pass, shard, successors(pass, shard, current));
+  return furthest(pass.fleet, shard, candidates);
 }
 
 /** Promotes the best available replica of a durable shard that lost its leader. */
 export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { leader } = current;
-  // A leader that only restarted leads again: its log is the longest, and may have records that it
-  // has not replicated yet.
-  const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
-    ? leader
-    : furthest(pass.fleet, shard, preferUnderShare(pass, shard, successors(pass, shard, current)));
+  const heir = chooseHeir(pass, shard, current);
   if (heir === undefined) {
     const isOnly = members(current).length === 1;
     return unplaceable(isOnly ? UNPLACEABLE.ownerGone : UNPLACEABLE.noCaughtUp);

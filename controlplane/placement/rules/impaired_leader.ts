@@ -1,6 +1,6 @@
-// Hands a durable shard over when its leader's disk is full, its clock is wrong or it is a last
-// resort (spec/controlplane.md §9.6). Only a better broker takes it, so if all disks are full,
-// shards stay in place and serve reads.
+// Hands a durable shard over when its leader has an `Impairment` or is a last resort
+// (spec/controlplane.md §9.6). Only a better broker takes it, so if all disks are full, shards stay
+// in place and serve reads.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";

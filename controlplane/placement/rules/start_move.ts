@@ -105,7 +105,7 @@ function chooseDestination(
     .filter(helps)
     .map((id) => ({
       id,
-      lastResort: fleet.isLastResort(id) ? 1 : 0,
+      avoided: fleet.isAvoided(id) ? 1 : 0,
       spread: spreadUnder(pass, shard, current, id),
       room: current.replicas.includes(id) || fleet.loads.hasRoom(shard, id) ? 1 : 0,
       share: isUnderShare(pass, id) ? 1 : 0,
@@ -114,7 +114,7 @@ function chooseDestination(
     }))
     .filter(({ spread }) => spread >= least)
     .sort((a, b) =>
-      a.lastResort - b.lastResort || b.spread - a.spread || b.room - a.room || b.share - a.share ||
+      a.avoided - b.avoided || b.spread - a.spread || b.room - a.room || b.share - a.share ||
       a.ownLeads - b.ownLeads || (a.score < b.score ? 1 : -1)
     )[0]?.id;
 }

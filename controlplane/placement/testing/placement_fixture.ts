@@ -13,6 +13,7 @@ import type {
 import { streamOf } from "../../state/testing/machine_fixture.ts";
 import {
   DEFAULT_PLACEMENT_POLICY,
+  type Impairment,
   type PlacementInput,
   type PlacementPolicy,
   type PlannedStep,
@@ -59,6 +60,7 @@ export class Cluster {
   streams: Stream[] = [];
   caches: Cache[] = [];
   readonly drained = new Set<string>();
+  readonly impaired = new Map<string, Impairment>();
   readonly nodes = new Map<string, Node>();
   readonly assignments = new Map<string, ShardAssignment>();
   readonly reports = new Map<string, ReplicaReport>();
@@ -124,6 +126,7 @@ export class Cluster {
       paused: this.paused,
       nowMillis: this.nowMillis,
       drained: this.drained,
+      impaired: this.impaired,
       suspects: this.suspects,
     };
   }

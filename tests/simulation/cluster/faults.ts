@@ -5,6 +5,7 @@ import { sleep, within } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedBroker } from "./broker.ts";
 import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
+import type { SimulatedProcess } from "./scheduler.ts";
 import { LIVENESS_MS } from "./workload/liveness.ts";
 import { eventually, ignoreFailedCall } from "./workload/liveness.ts";
 
@@ -81,6 +82,15 @@ const TABLE = {
       process.pause();
       return () => process.resume();
     }),
+  },
+  flap: {
+    isTolerated: true,
+    begin(scene) {
+      const frozenMs = scene.random.between(2500, 6000);
+      const freeze = ({ target }: Scene) =>
+        freezeRepeatedly(target.process, frozenMs, 2 * frozenMs);
+      return onWorkerOrMachine(freeze)(scene);
+    },
   },
   isolate: {
     isTolerated: true,
@@ -291,6 +301,28 @@ async function disturbMoves(scene: Scene): Promise<Heal> {
   const target = random.pick(cluster.brokers);
   note(`${name} of ${target.id}`);
   return await FAULTS[name].begin({ ...scene, target });
+}
+
+/** Freezes and resumes a process in turns, until the returned function is called. */
+export function freezeRepeatedly(
+  process: SimulatedProcess,
+  frozenMs: number,
+  runningMs: number,
+): Heal {
+  let timer: ReturnType<typeof setTimeout>;
+  function freeze(): void {
+    process.pause();
+    timer = setTimeout(resume, frozenMs);
+  }
+  function resume(): void {
+    process.resume();
+    timer = setTimeout(freeze, runningMs);
+  }
+  freeze();
+  return () => {
+    clearTimeout(timer);
+    process.resume();
+  };
 }
 
 function isClient(name: string): boolean {

@@ -1,0 +1,143 @@
+// While a majority is healthy, every `Quorum` shard serves again within a bound, and its leader
+// then stays. A fault that all machines share moves nothing. All settings have their defaults.
+
+import { assert, assertEquals, assertLess } from "@std/assert";
+import { poll, sleep } from "../../../support/poll.ts";
+import type { SimulatedBroker } from "../broker.ts";
+import type { SimulatedCluster } from "../cluster.ts";
+import { freezeRepeatedly } from "../faults.ts";
+import type { Scenario, Scenarios } from "../scenario.ts";
+import { create, generations } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const SHARDS = 6;
+const BOUND_MS = 60_000;
+
+/** Creates a stream, and publishes to each of its shards until disposal. */
+async function startWrites(cluster: SimulatedCluster) {
+  await create(cluster, "stream", "orders", { shards: SHARDS });
+  const stream = (await cluster.connect()).stream("orders");
+  const writes = { slowestMs: 0, failed: 0, isOver: false };
+  const writers = Array.from({ length: SHARDS }, async (_, shard) => {
+    for (; !writes.isOver; await sleep(300)) {
+      const startMs = performance.now();
+      await stream.publish("x", { shard }).catch(() => writes.failed++);
+      writes.slowestMs = Math.max(writes.slowestMs, performance.now() - startMs);
+    }
+  });
+  await sleep(10_000);
+  return Object.assign(writes, {
+    async [Symbol.asyncDispose]() {
+      writes.isOver = true;
+      await Promise.all(writers);
+    },
+  });
+}
+
+async function replicaSets(cluster: SimulatedCluster): Promise<string[][]> {
+  return (await cluster.assignments()).map(({ leader, replicas }) => [leader, ...replicas].sort());
+}
+
+async function leads(cluster: SimulatedCluster, { id }: SimulatedBroker): Promise<boolean> {
+  return (await cluster.assignments()).some(({ leader }) => leader === id);
+}
+
+async function findings({ plane }: SimulatedCluster): Promise<string[]> {
+  const { items } = await plane.ask<{ items: { code: string }[] }>("GET", "/v1/fleet/findings");
+  return items.map(({ code }) => code);
+}
+
+/** `begin` makes a broker sick, and returns the function that heals it. */
+function oneSick(
+  brokers: number,
+  finding: string,
+  begin: (broker: SimulatedBroker) => () => unknown,
+): Scenario {
+  return {
+    profile: { brokers },
+    pausesMs: 600_000,
+    async run(cluster) {
+      await using writes = await startWrites(cluster);
+      const sick = await cluster.leaderOf("orders");
+      const sets = await replicaSets(cluster);
+      const heal = begin(sick);
+      await sleep(BOUND_MS);
+      const settled = await generations(cluster);
+      writes.slowestMs = writes.failed = 0;
+      await sleep(40_000);
+      assertLess(writes.slowestMs, 500);
+      assertEquals(writes.failed, 0);
+      assertEquals(await generations(cluster), settled);
+      assertEquals(await replicaSets(cluster), sets);
+      assert(!await leads(cluster, sick));
+      assert((await findings(cluster)).includes(finding));
+      writes.isOver = true;
+      await heal();
+      // Among more machines, none leads more than its share without the sick one.
+      if (brokers > 3) return;
+      await poll(() => leads(cluster, sick), { deadlineMs: 400_000, everyMs: 2000 });
+    },
+  };
+}
+
+function slowDisk(slowMs: number): (broker: SimulatedBroker) => () => void {
+  return ({ volume }) => {
+    volume.slowMs = slowMs;
+    return () => volume.slowMs = 0;
+  };
+}
+
+function allSlow(brokers: number): Scenario {
+  return {
+    profile: { brokers, replicas: brokers },
+    pausesMs: 200_000,
+    async run(cluster) {
+      await using writes = await startWrites(cluster);
+      const before = await generations(cluster);
+      const heals = cluster.brokers.map(slowDisk(800));
+      await sleep(BOUND_MS);
+      assert((await findings(cluster)).includes("disk_slow"));
+      for (const heal of heals) heal();
+      await sleep(40_000);
+      assertEquals(await generations(cluster), before);
+      assertEquals(writes.failed, 0);
+    },
+  };
+}
+
+const flap = ({ process }: SimulatedBroker) => freezeRepeatedly(process, 6000, 12_000);
+
+export const SCENARIOS: Scenarios = {
+  "one sick machine: fsyncs take a second": oneSick(3, "disk_slow", slowDisk(1000)),
+  "one sick machine: fsyncs take three seconds": oneSick(3, "disk_slow", slowDisk(3000)),
+  "one sick machine: a slow disk among five": oneSick(5, "disk_slow", slowDisk(1000)),
+  "one sick machine: fsyncs hang": oneSick(3, "disk_slow", ({ volume }) => {
+    volume.isHung = true;
+    return () => volume.isHung = false;
+  }),
+  "one sick machine: it freezes again and again": oneSick(3, "broker_unsteady", flap),
+  "no sick machine: all disks are slow": allSlow(3),
+  "no sick machine: the only disk is slow": allSlow(1),
+
+  "no sick machine: graceful restarts and outages of the whole cluster": {
+    pausesMs: 300_000,
+    async run(cluster) {
+      const [broker] = await create(cluster, "stream", "orders");
+      for (const awayMs of [0, 1500, 5000]) {
+        await broker.stop();
+        await sleep(awayMs);
+        broker.start();
+        await sleep(15_000);
+        for (const each of cluster.brokers) {
+          cluster.cut(each, ...cluster.brokers.slice(each.machine));
+        }
+        await sleep(6000);
+        cluster.heal();
+        await sleep(15_000);
+        assert(!(await findings(cluster)).includes("broker_unsteady"));
+      }
+    },
+  },
+};
+
+Deno.test("one sick machine never stops the cluster", asSteps(import.meta.url, SCENARIOS));
