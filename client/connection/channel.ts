@@ -56,6 +56,8 @@ export class Channel {
   isSuperseded = false;
   /** How long the latest frame took to arrive, from its first part to its last. */
   downloadMs = 0;
+  /** Set by a user that pipelines requests: when its oldest pending request was sent. */
+  oldestSentMs: (() => number | undefined) | undefined;
   /** Address of the broker. */
   readonly broker: string;
   /** The connection that carries the stream. */
@@ -200,6 +202,12 @@ export class Channel {
     return this.#uploadMs >= sentMs ? Math.max(silentMs, deadlineMs) : silentMs;
   }
 
+  /** Whether the authentication or a pipelined request has made no progress for `waitMs`. */
+  isOverdue(nowMs: number, waitMs: number): boolean {
+    const sentMs = this.negotiated === null ? this.openedMs : this.oldestSentMs?.();
+    return sentMs !== undefined && nowMs >= this.stallsAtMs(sentMs, waitMs, Infinity);
+  }
+
   /** Aborts the stream and retires its connection, because a response is overdue. */
   stalled(operation: string, stallMs: number): void {
     const message = `a request was not answered within ${stallMs} ms`;
@@ -286,6 +294,7 @@ export class Channel {
         const nowMs = monotonicMs();
         progress.answeredIn(nowMs - this.openedMs);
         this.#readMs = nowMs;
+        progress.readMs = nowMs;
         let frame = reader.next();
         if (frame === null) {
           progress.partMs = nowMs;

@@ -186,6 +186,21 @@ export class Link {
     }
   }
 
+  /** When anything last arrived from the broker, on the monotonic clock. */
+  get readMs(): number {
+    let { readMs } = this.router.progress;
+    for (const { carrier } of this.#channels) {
+      readMs = Math.max(readMs, carrier.router.progress.readMs);
+    }
+    return readMs;
+  }
+
+  /** Whether a request has made no progress for `waitMs`. */
+  hasOverdue(nowMs: number, waitMs: number): boolean {
+    for (const channel of this.#channels) if (channel.isOverdue(nowMs, waitMs)) return true;
+    return false;
+  }
+
   /** Retires the connection if the broker may have dropped it while the event loop was blocked. */
   afterStall(blockedMs: number): void {
     if (!this.#connection.isTcp || blockedMs > TCP_STALL_MS) this.retire();

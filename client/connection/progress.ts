@@ -7,6 +7,8 @@ const DISTANT_MS = 10;
 export const SLOW_MS = 250;
 
 export class ConnectionProgress {
+  /** When anything last arrived on a stream, on the monotonic clock. */
+  readMs = -Infinity;
   /** When a part of a frame last arrived, at either end, on the monotonic clock. */
   partMs = -Infinity;
   /** When the latest incoming frame that is still incomplete began to arrive; else `Infinity`. */

@@ -43,6 +43,7 @@ export class Unanswered<C extends PipelinedCall> {
     this.#link = link;
     this.#channel = channel;
     this.#what = what;
+    channel.oldestSentMs = () => this.oldest?.sentMs;
   }
 
   /** Whether further requests may be sent. */

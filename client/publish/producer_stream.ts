@@ -71,6 +71,7 @@ export class ProducerStream implements ChannelUser {
     const granted = serves(negotiated, "publishPipeline") ? negotiated.publishWindow : 0;
     this.window = Math.max(1, Math.min(limits.window, granted, MAX_WINDOW));
     channel.user = this;
+    channel.oldestSentMs = () => this.unanswered[0]?.call.sentMs;
   }
 
   /** Whether one more batch may be sent. */

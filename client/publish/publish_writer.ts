@@ -70,6 +70,10 @@ export class PublishWriter implements ChannelUser {
       : null;
     window.pumps.add(this.#pump);
     channel.user = this;
+    channel.oldestSentMs = () => {
+      const [oldest] = this.#pending;
+      return oldest?.sentMs;
+    };
   }
 
   get usable(): boolean {

@@ -91,7 +91,14 @@ export class Route {
 
   /** Whether the broker at `address` is the remembered owner of any shard. */
   isLedBy(address: string): boolean {
-    return [...this.#owners.values()].some((owner) => owner.address.text === address);
+    return this.shardsLedBy(address).length > 0;
+  }
+
+  /** The shards whose remembered owner is the broker at `address`. */
+  shardsLedBy(address: string): number[] {
+    return [...this.#owners].filter(([, owner]) => owner.address.text === address).map(([shard]) =>
+      shard
+    );
   }
 
   /** Caches a shard's owner; returns false if an owner of a newer generation is already known. */

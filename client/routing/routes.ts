@@ -14,6 +14,7 @@ import { LeaderSearch } from "./leader_search.ts";
 import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
 import { RouteTable } from "./route_table.ts";
+import { SilentLeaders } from "./silent_leaders.ts";
 
 /** How long a publish or cache request waits for a route lookup. */
 const LOOK_UP_MS = 2000;
@@ -25,6 +26,8 @@ const ASK_AGAIN_MS = 5000;
  * Interval between background dials of a never-reached leader, as a multiple of the dial timeout.
  */
 const PROBE_PAUSE_DIALS = 2;
+/** Interval between background dials of a leader that was reached before, and may be restarting. */
+const PROBE_AGAIN_MS = 1000;
 
 export class Routes {
   readonly #core: ClientCore;
@@ -32,11 +35,15 @@ export class Routes {
   readonly #queries: Queries;
   readonly #routes = new RouteTable();
   readonly #searches = new WeakMap<Route, LeaderSearch>();
+  readonly #silent: SilentLeaders;
+  /** A shard of each route that was left to the entry broker since the last sweep. */
+  readonly #unrouted = new Map<Route, number>();
 
   constructor(core: ClientCore, brokers: BrokerSet, queries: Queries) {
     this.#core = core;
     this.#brokers = brokers;
     this.#queries = queries;
+    this.#silent = new SilentLeaders(this.#routes, queries, (route) => this.#search(route));
   }
 
   /** The cached route of a resource; creates an empty one if there is none. */
@@ -78,11 +85,12 @@ export class Routes {
    */
   ownerOf(route: Route, shard: number | null): Broker | null {
     const owner = this.#knownOwner(route, shard);
+    if (owner === null && shard !== null && !route.ownersLoaded) this.#unrouted.set(route, shard);
     return owner?.isOutOfReach ? null : owner;
   }
 
   /**
-   * Like `ownerOf`, but skips an owner that was never reached. For requests that the entry broker
+   * Like `ownerOf`, but skips an owner that cannot be dialled. For requests that the entry broker
    * can forward.
    */
   reachedOwnerOf(route: Route, shard: number | null): Broker | null {
@@ -137,14 +145,18 @@ export class Routes {
   }
 
   /**
-   * Searches for new leaders where the cached leader does not accept connections, and probes
-   * leaders that were never reached.
+   * Searches for new leaders where the cached leader is silent or does not accept connections, and
+   * probes leaders that could not be dialled.
    */
   sweep(): void {
-    this.#routes.sweep(monotonicMs());
+    const nowMs = monotonicMs();
+    this.#routes.sweep(nowMs);
+    this.#lookUpUnrouted();
     for (const broker of this.#brokers.brokers) {
+      if (this.#hasKnownOwners) this.#silent.check(broker, nowMs);
       if (broker.isUnreached && this.#leadsAny(broker)) {
-        broker.probe(PROBE_PAUSE_DIALS * this.#core.settings.dialTimeoutMs);
+        const pauseMs = PROBE_PAUSE_DIALS * this.#core.settings.dialTimeoutMs;
+        broker.probe(broker.negotiated === null ? pauseMs : PROBE_AGAIN_MS);
       }
       if (!broker.hasSlowDial || broker.isOutOfReach) continue;
       broker.cancelOutdatedDials();
@@ -152,6 +164,17 @@ export class Routes {
         if (route.isLedBy(broker.address.text)) this.#search(route);
       }
     }
+  }
+
+  /** No redirect names the shards that the entry broker leads, but `SilentLeaders` needs them. */
+  #lookUpUnrouted(): void {
+    for (const [route, shard] of this.#unrouted) {
+      const isUnknown = !route.ownersLoaded && route.owner(shard) === undefined;
+      if (isUnknown && this.#brokers.entry.connected) {
+        void this.#quietly(route, () => this.#loadOwners(route));
+      }
+    }
+    this.#unrouted.clear();
   }
 
   #leadsAny({ address }: Broker): boolean {

@@ -64,6 +64,7 @@ export async function readEventStream(
           : { kind: "lost", cause: violation(context, "the stream ended inside a frame") };
       }
       reader.filled(view);
+      if (progress) progress.readMs = monotonicMs();
     }
   } catch (error) {
     const known = error instanceof Error && error.name === "TransportError";
