@@ -35,7 +35,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["idle-queues", "queue/idle_queues.ts"],
   ["cache-memory", "../cluster/cache_memory.ts"],
   ["cache-start", "../cluster/cache_start.ts"],
-  ["failover", "../cluster/replication/fail_over.ts"],
+  ["failover", "failover/main.ts"],
   ["scale", "../cluster/replication/scale.ts"],
   ["idle-groups", "../../broker/core/queue/testing/idle_groups.ts"],
 ]);
