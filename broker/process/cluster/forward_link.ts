@@ -44,6 +44,8 @@ type ShardStatus =
 
 /** Forwards client requests, and serves those forwarded by other brokers. */
 export class Forwarding implements ForwardLinks {
+  /** Silent brokers. A write that is sent to one would end with an unknown outcome. */
+  suspects: readonly string[] = [];
   readonly #options: ForwardingOptions;
   #serve: ServeForward | null = null;
   /** Forwarded requests in progress, and when the last one finished. */
@@ -89,6 +91,7 @@ export class Forwarding implements ForwardLinks {
     request: ForwardRequest,
     timeoutMs: number,
   ): Promise<ForwardAnswer> {
+    if (this.suspects.includes(node)) return { kind: "unsent" };
     const { map, peers } = this.#options;
     const incarnation = map.leadershipOf(shard)?.incarnation ?? null;
     const message = forwardMessage(shard, generation, token, request);

@@ -136,9 +136,14 @@ export class PeerService {
     if (this.replicas === null || suspectAfterMs === 0) return;
     const watch = new LeaderWatch(suspectAfterMs);
     const checkMs = Math.min(suspectAfterMs / CHECKS_PER_PERIOD, MAX_CHECK_MS);
+    const announce = (): void => {
+      const suspects = watch.suspects(performance.now());
+      this.forwarding.suspects = suspects;
+      report(suspects, watch.reached);
+    };
     this.#onGone = (node) => {
       watch.gone(node);
-      report(watch.suspects(performance.now()), watch.reached);
+      announce();
     };
     while (!signal.aborted) {
       const sentMs = performance.now();
@@ -165,7 +170,7 @@ export class PeerService {
         if (movedMs > sentMs) watch.heard(node, movedMs);
       }
       watch.excuse(performance.now() - dueMs, performance.now());
-      report(watch.suspects(performance.now()), watch.reached);
+      announce();
     }
     this.#onGone = null;
   }

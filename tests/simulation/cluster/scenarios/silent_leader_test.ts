@@ -8,7 +8,7 @@ import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
 import { ignoreFailedCall } from "../workload/liveness.ts";
-import { create, moveTo } from "./scene.ts";
+import { connectRaw, create, moveTo } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 type Call = () => Promise<unknown>;
@@ -77,6 +77,19 @@ export const SCENARIOS: Scenarios = {
       leader.volume.isHung = false;
       await Promise.all([published, moved]);
       assertEquals(disconnects, 0);
+    },
+  },
+
+  "silent leader: a broker that suspects it refuses writes, so that they can be retried": {
+    async run(cluster) {
+      const [leader, ...followers] = await create(cluster, "cache", "name");
+      const ask = await connectRaw(cluster, followers[0]);
+      await sleep(3000);
+      cluster.cut(cluster.plane, ...followers);
+      leader.process.pause();
+      await sleep(2700);
+      const answer = ask("cache_put", { cache: "name", key: "k", value: btoa("v"), ttl_ms: null });
+      assertEquals(await answer, "error shard_unavailable owner_unavailable");
     },
   },
 
