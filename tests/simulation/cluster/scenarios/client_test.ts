@@ -2,7 +2,7 @@
 // virtual.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import type { FelixClient } from "@felix/client";
+import type { ConnectOptions, FelixClient } from "@felix/client";
 import {
   AuthError,
   CursorError,
@@ -46,9 +46,12 @@ function isolate({ scheduler }: Cluster, name: string, except = ""): () => void 
 }
 
 /** A client on a host of its own, named `reader`. */
-function remoteClient(cluster: Cluster): Promise<FelixClient> {
+function remoteClient(
+  cluster: Cluster,
+  options: Partial<ConnectOptions> = {},
+): Promise<FelixClient> {
   const host = new SimulatedProcess(cluster.scheduler, "reader", "192.0.2.201");
-  return new Promise((resolve) => host.after(0, () => resolve(cluster.connect())));
+  return new Promise((resolve) => host.after(0, () => resolve(cluster.connect(options))));
 }
 
 /** A token that expires in 10 s: the control plane's clock is set back while it issues one. */
@@ -231,7 +234,8 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
   },
 
   async "an add times out at its own deadline, also behind an unanswered one"(cluster) {
-    await using client = await remoteClient(cluster);
+    // By default, a dial that fails just before the deadline ends the call with its error.
+    await using client = await remoteClient(cluster, { reconnect: { attempts: 1000 } });
     const queue = client.queue(QUEUE);
     await queue.add("before");
     const heal = isolate(cluster, "reader");
