@@ -51,6 +51,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "stream.subscribeSharded": ({ stream }, o) => stream.subscribeSharded(o),
     "cache.get": ({ cache }, o, value) => cache.get(value, o),
     "cache.getText": ({ cache }, o) => cache.getText("k", o),
+    "cache.entries": ({ cache }, o) => Array.fromAsync(cache.entries(o)),
     "cache.getMany": ({ cache }, o) => cache.getMany(["k"], o),
     "cache.entry": ({ cache }, o) => cache.entry("k", o),
     "cache.keys": ({ cache }, o) => cache.keys(o),
