@@ -21,7 +21,8 @@ import type {
 } from "./client_types.ts";
 import { typedCache } from "./typed/typed_cache.ts";
 import { typedStream } from "./typed/typed_stream.ts";
-import { Values, type ValuesContext } from "./typed/values.ts";
+import { ValidationTurns } from "./typed/validation_turns.ts";
+import { Values } from "./typed/values.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
 import { checkLimits, checkShards, Creator, type Wanted } from "./create/creation.ts";
 import { InvalidArgumentError, TimeoutError, UnsupportedError } from "./errors/classes.ts";
@@ -151,7 +152,7 @@ export class Client implements CreatingClient {
   readonly #subscriptions: Subscriptions;
   readonly #watches: Watches;
   readonly #routes: Routes;
-  readonly #typedTurns: ValuesContext["turns"] = new Map();
+  readonly #typedTurns = new ValidationTurns();
   readonly #creator: Creator;
   readonly #stops: (() => void)[] = [];
   readonly #beforeClose = new Set<BeforeClose>();
@@ -463,7 +464,8 @@ export class Client implements CreatingClient {
   async flush(options: CallOptions = {}): Promise<void> {
     this.#core.hooks.optionNames.check("flush", options, known.CALL);
     return await guardedRequest(this.#core, "flush", options, async (guard) => {
-      if (this.#typedTurns.size > 0) await guard.wait(Promise.all(this.#typedTurns.values()));
+      const validating = this.#typedTurns.settled();
+      if (validating !== null) await guard.wait(validating);
       const creating = this.#creator.settled();
       if (creating !== null) await guard.wait(creating);
       await guard.wait(this.#publisher.flush());
@@ -489,8 +491,9 @@ export class Client implements CreatingClient {
   async #close(drainMs: number): Promise<void> {
     let stopTimer: (() => void) | undefined;
     const late = new Promise<void>((resolve) => stopTimer = startTimeout(resolve, drainMs));
-    if (this.#typedTurns.size > 0) {
-      await Promise.race([Promise.all(this.#typedTurns.values()), late]);
+    const validating = this.#typedTurns.settled();
+    if (validating !== null) {
+      await Promise.race([validating, late]);
     }
     if (this.#beforeClose.size > 0) {
       await Promise.race([Promise.all([...this.#beforeClose].map((flush) => flush())), late]);

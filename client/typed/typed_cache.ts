@@ -8,7 +8,15 @@ import type { CacheWatch, WatchItem } from "../cache/watch_types.ts";
 import { guarded } from "../call/call_guard.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { TypedCache, TypedMirror, TypedWatch, TypedWatchItem } from "./cache_types.ts";
-import { dataOf, mapped, type Outcome, overlay, type Values, withData } from "./values.ts";
+import {
+  dataOf,
+  mapped,
+  type Outcome,
+  overlay,
+  TYPED_MAP,
+  type Values,
+  withData,
+} from "./values.ts";
 
 /**
  * How often `getOrSet` replaces an invalid value, which a program of another version may restore.
@@ -35,39 +43,66 @@ export function typedCache<Data>(
     cache,
     {
       put: (key, data, options) =>
-        values.write("cache.put", [data], options, ([value]) => cache.put(key, value!, options)),
+        values.write(
+          "cache.put",
+          [data],
+          options,
+          ([value]) => cache.put(key, value!, options),
+          key,
+        ),
       putIf: (key, data, condition, options) =>
         values.write(
           "cache.putIf",
           [data],
           options,
           ([value]) => cache.putIf(key, value!, condition, options),
+          key,
         ),
       async get(key, options) {
-        const value = await values.inTurn(() => cache.get(key, options));
+        const value = await values.inTurn("cache.get", options, () => cache.get(key, options), key);
         return value && dataOf(await decode(key, value));
       },
       async delete(key, options) {
-        const value = await values.inTurn(() => cache.delete(key, options));
+        const value = await values.inTurn(
+          "cache.delete",
+          options,
+          () => cache.delete(key, options),
+          key,
+        );
         const outcome = value && await decode(key, value);
         return outcome && "data" in outcome ? outcome.data : null;
       },
       async entry(key, options) {
-        const entry = await values.inTurn(() => cache.entry(key, options));
+        const entry = await values.inTurn(
+          "cache.entry",
+          options,
+          () => cache.entry(key, options),
+          key,
+        );
         return entry && withData(entry, await decode(key, entry.value));
       },
       async getMany(keys, options) {
-        const found = await values.inTurn(() => cache.getMany(keys, options));
-        return new Map(await Promise.all([...found].map(pairOf)));
+        const found = await values.inTurn(
+          "cache.getMany",
+          options,
+          () => cache.getMany(keys, options),
+        );
+        const decoded = new Map(await Promise.all([...found].map(pairOf)));
+        return Object.defineProperty(decoded, TYPED_MAP, { value: true });
       },
       getOrSet(key, load, options = {}) {
         const operation = "cache.getOrSet";
         const loadBytes = async (signal: AbortSignal): Promise<Uint8Array> =>
-          values.write(operation, [await load(signal)], { signal }, ([value]) => value!);
+          values.write(operation, [await load(signal)], { signal }, ([value]) => value!, key);
         return guarded(operation, options, Infinity, async (guard) => {
           for (let replaced = 0; replaced <= REPLACEMENTS; replaced++) {
             const value = await guard.wait(
-              values.inTurn(() => cache.getOrSet(key, loadBytes, options)),
+              values.inTurn(
+                "cache.getOrSet",
+                options,
+                () => cache.getOrSet(key, loadBytes, options),
+                key,
+              ),
             );
             const outcome = await decode(key, value);
             if (!isInvalid(outcome)) return dataOf(outcome);
@@ -78,11 +113,13 @@ export function typedCache<Data>(
           return dataOf(await decode(key, await guard.wait(loadBytes(guard.signal))));
         });
       },
-      getText: (key, options) => values.inTurn(() => cache.getText(key, options)),
+      getText: (key, options) =>
+        values.inTurn("cache.getText", options, () => cache.getText(key, options), key),
       deleteIf: (key, version, options) =>
-        values.inTurn(() => cache.deleteIf(key, version, options)),
-      touch: (key, options) => values.inTurn(() => cache.touch(key, options)),
-      clear: (options) => values.inTurn(() => cache.clear(options)),
+        values.inTurn("cache.deleteIf", options, () => cache.deleteIf(key, version, options), key),
+      touch: (key, options) =>
+        values.inTurn("cache.touch", options, () => cache.touch(key, options), key),
+      clear: (options) => values.inTurn("cache.clear", options, () => cache.clear(options)),
       async keys(options) {
         const { keys, next } = await cache.keys(options);
         return { keys: keys.filter((key) => !isLeaseKey(key)), next };

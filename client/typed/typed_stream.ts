@@ -90,7 +90,7 @@ function typedProducer(
   values: Values<unknown>,
 ): types.TypedProducer<unknown> {
   const operation = "producer.publish";
-  const close = () => values.inTurn(() => producer.close());
+  const close = () => values.inTurn("producer.close", {}, () => producer.close());
   return overlay(
     producer,
     {
@@ -123,8 +123,9 @@ function typedBatcher(batcher: Batcher, values: Values<unknown>): types.TypedBat
     {
       add: (data, key) =>
         values.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
-      flush: () => values.inTurn(() => batcher.flush()),
-      [Symbol.asyncDispose]: () => values.inTurn(async () => await batcher[Symbol.asyncDispose]()),
+      flush: () => values.inTurn("batcher.flush", {}, () => batcher.flush()),
+      [Symbol.asyncDispose]: () =>
+        values.inTurn("batcher.flush", {}, async () => await batcher[Symbol.asyncDispose]()),
     } satisfies Partial<types.TypedBatcher<unknown>>,
   );
 }

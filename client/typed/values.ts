@@ -13,6 +13,7 @@ import {
 import type { JobCodec, JobSchema } from "../jobs/queue_types.ts";
 import type { Route } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
+import type { ValidationTurns } from "./validation_turns.ts";
 
 const ANYTHING: JobSchema<unknown> = { "~standard": { validate: (value) => ({ value }) } };
 
@@ -24,8 +25,7 @@ export interface ValuesContext {
   readonly route: Route;
   readonly requestTimeoutMs: number;
   readonly warnOnce: (message: string) => void;
-  /** For each route that has calls behind a validation, the moment when the last has begun. */
-  readonly turns: Map<Route, Promise<unknown>>;
+  readonly turns: ValidationTurns;
 }
 
 export class Values<Data> {
@@ -50,8 +50,9 @@ export class Values<Data> {
     values: readonly unknown[],
     options: CallOptions | undefined,
     send: (payloads: Uint8Array[]) => Result | Promise<Result>,
+    key: string | null = null,
   ): Promise<Result> {
-    const { warnOnce, requestTimeoutMs } = this.#context;
+    const { warnOnce } = this.#context;
     const payloads = values.map((value) => encode(this.#codec, value, operation, warnOnce));
     const checks = this.#schema === ANYTHING ? [] : payloads.flatMap((payload, at) => {
       const check = validateStored(this.#schema, this.#codec, values[at], payload, operation);
@@ -59,26 +60,30 @@ export class Values<Data> {
       check?.catch(() => {});
       return check ?? [];
     });
-    const checked = checks.length === 0
-      ? undefined
-      : guarded(operation, options ?? {}, requestTimeoutMs, (guard) =>
-        guard.wait(Promise.all(checks)));
-    return await this.inTurn(() => send(payloads), checked);
+    const checked = checks.length === 0 ? null : Promise.all(checks);
+    checked?.catch(() => {});
+    return await this.inTurn(operation, options, () => send(payloads), key, checked);
   }
 
-  /** Runs `call` after `checked`, and after the earlier calls have begun. */
+  /** Runs `call` after `checked`, and after the earlier calls on `key` have begun. */
   async inTurn<Result>(
+    operation: string,
+    options: CallOptions | undefined,
     call: () => Result | Promise<Result>,
-    checked?: Promise<unknown>,
+    key: string | null = null,
+    checked: Promise<unknown> | null = null,
   ): Promise<Result> {
-    const { route, turns } = this.#context;
-    const earlier = turns.get(route);
-    if (earlier === undefined && checked === undefined) return await call();
-    const begun = Promise.all([earlier, checked]).then(() => ({ result: call() }));
-    const waiting = Promise.allSettled([earlier, begun]).then(() => {
-      if (turns.get(route) === waiting) turns.delete(route);
-    });
-    turns.set(route, waiting);
+    const { route, turns, requestTimeoutMs } = this.#context;
+    const earlier = turns.before(route, key);
+    if (earlier === null && checked === null) return await call();
+    const ready = guarded(
+      operation,
+      options ?? {},
+      requestTimeoutMs,
+      (guard) => guard.wait(Promise.all([earlier, checked])),
+    );
+    const begun = ready.then(() => ({ result: call() }));
+    turns.add(route, key, Promise.allSettled([earlier, begun]));
     return await (await begun).result;
   }
 
@@ -112,6 +117,28 @@ export function withData<Holder extends object, Data>(
     ? { value: outcome.data, enumerable: true }
     : { get: () => dataOf(outcome), enumerable: false };
   return Object.defineProperty(holder, "data", { ...member, configurable: true }) as never;
+}
+
+/** Marks the result of a typed `getMany`, which a step can store although it is a `Map`. */
+export const TYPED_MAP: unique symbol = Symbol.for("felix.typedMap");
+
+/** The member that `withData` has added, in the form in which a step stores it. */
+export function storedData(holder: object): { data?: unknown; dataError?: string } {
+  try {
+    return "data" in holder ? { data: holder.data } : {};
+  } catch (error) {
+    return { dataError: String((error as Error)?.message) };
+  }
+}
+
+/** Makes `data` throw again, if `storedData` has found that. */
+export function restoredData<Holder extends object>(holder: Holder): Holder {
+  if (!("dataError" in holder)) return holder;
+  const error = new FelixError("invalid_data", {
+    message: `${holder.dataError}`,
+    operation: "read",
+  });
+  return withData(holder, { error });
 }
 
 /** `plain`, with the members of `typed` in place of its own. */

@@ -157,3 +157,41 @@ Deno.test("what JSON loses causes one warning, and a result keeps its bigints", 
   assertEquals(await job.result(), { offset: "7" });
   assertEquals(warnings.texts.length, 2);
 });
+
+Deno.test("a slow validation delays no other key, and no call beyond its timeout", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const cache = client.cache("sessions", { schema: schema.refine(() => promise) });
+  const put = cache.put("slow", { n: 1 });
+  assertEquals(await cache.get("other"), null);
+  assertEquals(
+    (await assertRejects(() => cache.get("slow", { timeoutMs: 20 }), FelixError)).code,
+    "timeout",
+  );
+  const later = [cache.clear(), cache.get("slow")];
+  resolve(true);
+  assertEquals((await Promise.all([put, ...later]))[2], null);
+});
+
+Deno.test("a step keeps what typed calls return", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const cache = client.cache("sessions", { schema });
+  await cache.put("k", { n: 1 });
+  await client.stream("wide").publishBatch([INVALID, '{"n":2}']);
+  const stream = client.stream("wide", { schema });
+  const queue = client.queue("events");
+  await using _worker = queue.work(async (job) => {
+    const found = await job.step("many", () => cache.getMany(["k"]));
+    const { records } = await job.step("page", () => stream.read({ shard: 0 }));
+    return [
+      found.get("k"),
+      assertThrows(() => records[0]!.data, FelixError).code,
+      records[1]!.data,
+    ];
+  });
+  assertEquals(await (await queue.add({}, { attempts: 1 })).result(), [{ n: 1 }, "invalid_data", {
+    n: 2,
+  }]);
+});

@@ -7,6 +7,7 @@ import type { SharedQueue } from "./shared_queue.ts";
 
 /** Starts the `result_error` of such a job, which ends with the table's name. */
 const ELSEWHERE = "it is larger than 64 KiB; BullMQ reads it from the table ";
+export const NOT_STORED = "it is larger than 6 MB, or larger than 64 KiB and the broker refused it";
 
 /** Resolves to the job's `result_error`; to `undefined` if `value` cannot be stored. */
 export async function storeLargeResult(

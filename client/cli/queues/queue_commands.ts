@@ -219,7 +219,8 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     takes: "QUEUE",
     summary: "delete a queue's stream, with the jobs and schedules of all its groups",
     examples: ["queue delete mail --yes"],
-    question: ({ args }) => `Delete the stream ${args[0]} with all its jobs and schedules?`,
+    question: ({ args }) =>
+      `Delete the stream ${args[0]} with all its records, jobs and schedules?`,
     done: "deleted",
     run: (admin, { args }) => admin.streams.delete(args[0]!),
   }),

@@ -8,6 +8,7 @@ import { fromUtf8 } from "../../internal/bytes.ts";
 import { isBytes, isMap, isPlain } from "../../internal/realm.ts";
 import { withReaders } from "../../internal/stored_block.ts";
 import type { FelixEvent } from "../../subscribe/event.ts";
+import { restoredData, storedData, TYPED_MAP } from "../../typed/values.ts";
 import { encode, JSON_CODEC } from "../job_content.ts";
 import type { JobCodec } from "../queue_types.ts";
 import type { ResultMark, StepEntry } from "../step_format.ts";
@@ -60,7 +61,7 @@ export const DATA_FORMS: Forms = {
       if (!isMap(value)) return undefined;
       const entries = [...value];
       const fits = entries.every(([key, each]) => typeof key === "string" && isBytes(each));
-      return fits ? entries : undefined;
+      return fits || TYPED_MAP in value ? entries : undefined;
     },
     restore: (entries: [string, Uint8Array][]) => new Map(entries),
   },
@@ -69,11 +70,12 @@ export const DATA_FORMS: Forms = {
     store(value) {
       const isEntry = hasMethod(value, "text") && "value" in value && "version" in value;
       if (!isEntry || typeof (value.version ?? 0n) !== "bigint") return undefined;
-      return { ...value, text: undefined };
+      return { ...value, ...storedData(value), text: undefined };
     },
-    restore: (entry: { value: Uint8Array | null }) => (
-      { ...entry, text: () => entry.value && fromUtf8(entry.value) }
-    ),
+    restore: (entry: { value: Uint8Array | null }) =>
+      restoredData(
+        { ...entry, text: () => entry.value && fromUtf8(entry.value) },
+      ),
   },
   // A record of a page, a subscription or a group.
   record: {
@@ -83,8 +85,7 @@ export const DATA_FORMS: Forms = {
       if (!isBytes(record.payload)) return undefined;
       return {
         ...Object.fromEntries(RECORD_FIELDS.map((name) => [name, record[name]])),
-        // The decoded value of a typed stream, unless it is invalid.
-        data: Object.getOwnPropertyDescriptor(record, "data")?.value,
+        ...storedData(record),
         time: record.time?.getTime(),
         producerTime: record.producerTime?.getTime(),
       };
@@ -94,12 +95,12 @@ export const DATA_FORMS: Forms = {
         & Pick<FelixEvent, "payload" | "headers" | "recordKey">
         & { time?: number; producerTime?: number },
     ) {
-      return withReaders({
+      return restoredData(withReaders({
         ...fields,
         recordKey: fields.recordKey,
         time: time === undefined ? undefined : new Date(time),
         ...producerTime !== undefined && { producerTime: new Date(producerTime) },
-      });
+      }));
     },
   },
 };
