@@ -553,7 +553,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async copyBelow(cut: number, spend: Spend): Promise<void> {
     const pending: Promise<void>[] = [];
     let pendingBytes = 0;
-    await this.#visitLive(cut, spend, async (puts) => {
+    const visited = this.#visitLive(cut, spend, async (puts) => {
       const copied = this.#copy(puts);
       // Its failure is reported below, unless a read fails first.
       copied.catch(() => {});
@@ -562,9 +562,12 @@ export class CacheLog implements CacheIndex, Compactable {
       pendingBytes += bytes + COPY_OVERHEAD_BYTES * puts.length;
       if (pendingBytes < PENDING_COPY_BYTES) return bytes;
       pendingBytes = 0;
-      await Promise.all(pending.splice(0));
+      await Promise.all(pending);
+      pending.length = 0;
       return bytes;
     });
+    // Also a step that is stopped waits for its copies, so that none is appended after `close`.
+    await visited.finally(() => Promise.allSettled(pending));
     await Promise.all(pending);
   }
 

@@ -153,6 +153,20 @@ Deno.test("S18: an index snapshot is ignored if any record it covers was replace
   assertEquals(restored, 0);
 });
 
+Deno.test("a compaction appends nothing after its cache has closed", async () => {
+  for (let ticks = 0; ticks < 150; ticks++) {
+    await using shard = await Shard.open();
+    await shard.cache.close();
+    await shard.follow([...KEYS, ...Array(60).fill("a")]);
+    shard.cache = await CacheLog.open(shard.log, shard.environment);
+    for (let tick = 0; tick < ticks; tick++) await null;
+    await shard.cache.close();
+    const { tail } = shard.log;
+    await shard.cache.projection.writes.settled();
+    assertEquals(shard.log.tail, tail);
+  }
+});
+
 Deno.test("an index snapshot is written after a compaction", async () => {
   await using shard = await Shard.open();
   while (shard.cache.compactions === 0) await shard.fill(KEYS);
