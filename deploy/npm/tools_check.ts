@@ -6,6 +6,8 @@ import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
 
 const TOOLS = ["jest@30", "typescript@5.9.3", "@types/node@20", "esbuild@0.25", "vite@7"];
+/** The limit for the minified client, which is above the 500 kB at which Vite warns by default. */
+const MAX_BUNDLE_KB = 540;
 const PRINTED = "hello online NotFoundError ConnectionError\n";
 
 const NAMES: Readonly<Record<string, string>> = {
@@ -122,6 +124,8 @@ export async function checkTools(
     const used = `globalThis.felix = { ${Object.values(NAMES).join(", ")} };`;
     await project.write("page.js", imports + used);
     await project.write("index.html", '<script type="module" src="page.js"></script>');
+    const config = `export default { build: { chunkSizeWarningLimit: ${MAX_BUNDLE_KB} } };`;
+    await project.write("vite.config.mjs", config);
     // Capture standard error too, so that any Vite warning, such as one about a built-in module of
     // Node, fails the test.
     const build = `"${tools.path}/node_modules/.bin/vite" build --logLevel warn 2>&1`;
