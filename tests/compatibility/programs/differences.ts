@@ -41,4 +41,28 @@ export const DIFFERENCES: readonly Difference[] = [
     test,
     why: "It fills the job memory at 350 bytes for each delayed job, which now takes 150.",
   })),
+  ...["ff2336a", "df9b334"].flatMap((release) =>
+    [
+      "a job with an unstorable result completes, but result() rejects",
+      "the CLI lists, drains and promotes jobs, and shows job details",
+    ].map((test) => ({
+      release,
+      test,
+      isInClient: true as const,
+      why: "Its example of a lost result is a bigint, which is now stored as text.",
+    }))
+  ),
+  {
+    release: "df9b334",
+    test: "ordered and filtered groups ... reports",
+    isInClient: true,
+    why: "It lists every member of a blocking record, which has gained `error`.",
+  },
+  ...["on Felix", "before deno_job_dependencies"].map((variant) => ({
+    release: "df9b334",
+    suite: "interop" as const,
+    test: `${variant} ... what is not built is refused before any effect`,
+    isInClient: true as const,
+    why: "It expects the refusal of a waiting parent's progress, which now works.",
+  })),
 ];
