@@ -1,5 +1,6 @@
 // The order of publishes through an outage of their shard (spec/client.md §13.2).
 
+import type { ErrorCode } from "@felix/wire";
 import { assert, assertEquals } from "@std/assert";
 import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
@@ -10,7 +11,7 @@ const codeOf = (call: Promise<unknown>) =>
   call.then(() => "ok", (error) => error.code ?? "aborted");
 
 /** A broker that refuses each publish for which `refusal` returns a code. */
-function refusing(refusal: () => string | false) {
+function refusing(refusal: () => ErrorCode | false) {
   return ScriptedBroker.start({
     publish(stream, { requestId }) {
       const code = refusal();
@@ -55,7 +56,7 @@ test("a call behind a retried one ends by its own limits, or with the client", a
 });
 
 test("a call that is refused for a reason of its own holds back no other", async () => {
-  const codes = ["shard_unavailable", "overloaded"];
+  const codes: ErrorCode[] = ["shard_unavailable", "overloaded"];
   await using broker = await refusing(() => codes.shift() ?? false);
   await using client = await connectTo(broker, { reconnect: {} });
   const first = client.stream("orders").publish("first");

@@ -280,6 +280,8 @@ export class Publisher implements LaneHost, WriterHost {
     if (!work.holdsBytes) work.holdsBytes = this.budget.acquire(work);
     if (work.holdsBytes) this.#enqueue(call);
     else this.#waitingForBytes.set(work, call);
+    // With a new shard count, a probe may have left the lane that waits for it.
+    if (this.#probed.size > 0 && this.#probed.get(call) !== work.lane) this.#recovered(call);
   }
 
   #enqueue(call: PublishCall): void {

@@ -9,6 +9,7 @@ import { SHARD, shardsOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { duration, table } from "../output/text.ts";
+import { visible } from "../output/visible_text.ts";
 import { kafkaGroupObject, kafkaGroupsOf, kafkaPartitionTable } from "./kafka_groups.ts";
 
 /**
@@ -116,13 +117,15 @@ async function describe(call: Call): Promise<void> {
   let text = table(HEAD, states.map(rowOf));
   if (settings.ordered || settings.subjects) text += `\n${name} is ${settingsText(settings)}\n`;
   if (blocked > 0) {
-    const rows = blocking.map(({ shard, offset, attempts, subject, error }) => [
+    const rows = blocking.map(({ shard, offset, attempts, subject }) => [
       `${shard}:${offset}`,
       `${attempts}`,
       subject === undefined ? "-" : JSON.stringify(subject),
-      error ?? "-",
     ]);
-    text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT", "LAST_ERROR"], rows)}\n` +
+    const errors = blocking.flatMap(({ shard, offset, error }) =>
+      error === undefined ? [] : `Last error of ${shard}:${offset}: ${visible(error)}\n`
+    );
+    text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT"], rows)}\n${errors.join("")}` +
       `Failed records hold back later ones in ${blocked} of its subjects. To skip one, run\n` +
       `felix group dead-letters create ${stream} ${name} ${rows[0]![0]}\n`;
   }
