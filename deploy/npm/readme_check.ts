@@ -36,7 +36,7 @@ const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
 const NODE_20 = ["node@20", "npm@10.8.2"];
 /** npm 12 does not run on Node 20. */
 const NPM_12 = ["node@24", "npm@12.2.3"];
-const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0";
+const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0 zod@4.6.7";
 
 /** The terminals of a user in one folder. */
 class Terminals implements AsyncDisposable {
