@@ -240,7 +240,8 @@ clusterTest(
 clusterTest(
   "an idle connection is closed and reopened on demand",
   async (cluster) => {
-    const a = await cluster.start("broker-a", { settings: { idleTimeoutMs: 50 } });
+    // Idle time counts from the dial, so it must exceed the longest handshake, as the default does.
+    const a = await cluster.start("broker-a", { settings: { idleTimeoutMs: 2500 } });
     await cluster.start("broker-b");
     assert(await fence(a, "broker-b") !== null);
     await poll(() => a.peers.counters.dialled === 0);
