@@ -65,7 +65,7 @@ export function checkSchema(schema: JobSchema<unknown> | undefined, operation: s
   refuse(isSchema ? null : "schema must implement Standard Schema", operation);
 }
 
-/** Encodes a value; `warn` is told what the default codec loses. @throws {InvalidArgumentError} */
+/** Encodes a value; calls `warn` if the default codec loses data. @throws {InvalidArgumentError} */
 export function encode(
   codec: JobCodec,
   value: unknown,
