@@ -129,6 +129,12 @@ const TABLE = [
     release: "0.7.0",
     purpose: "balance replicas by size, and pin them",
   },
+  {
+    name: "deno_0_8",
+    release: "0.8.0",
+    purpose: 'use `ordered: "shard"`, and publish with `dedupeMs` or `ifUnchanged`',
+    isRecordForm: true,
+  },
 ] as const satisfies readonly FleetFeature[];
 
 /** Every feature, oldest first. A feature comes after those that it needs. */
