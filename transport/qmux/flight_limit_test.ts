@@ -111,7 +111,8 @@ Deno.test("flight limit: a peer that blocks its event loop is not taken for a sl
     const sender = new Sender(bytesPerMs, 3);
     sender.run(3000);
     sender.pauseMs = pauseMs;
-    sender.run(pauseMs);
+    // The first pause may delay a single answer, which a link that has slowed would also do.
+    sender.run(2 * pauseMs);
     assertLess(0.7, sender.run(5 * pauseMs).share);
   }));
 });
