@@ -20,6 +20,8 @@ const CONTROL_PLANE_BYTES = 160 * MIB;
 const POOL_SHARE = 0.7;
 /** Jobs and keys may both grow before the memory is measured again. */
 const SPARE_SHARE = 1 / 2;
+/** The resident part of its memory from which a process is about to be killed. */
+const EXHAUSTED_SHARE = 7 / 8;
 /** Shares of the heap. */
 const BUDGETS = {
   jobs: { share: 3 / 5, maxMib: Infinity },
@@ -63,6 +65,11 @@ export function poolBytes(memoryBytes: number, workers: number): number {
 /** What one of a broker's `workers` may add to its entries, going by the memory in real use. */
 export function spareBytes(memoryBytes: number, workers: number): number {
   return SPARE_SHARE * (memoryBytes - Deno.memoryUsage().rss) / workers;
+}
+
+/** Whether the process really uses nearly all of `memoryBytes`. */
+export function isExhausted(memoryBytes: number): boolean {
+  return Deno.memoryUsage().rss > EXHAUSTED_SHARE * memoryBytes;
 }
 
 /** The default of a budget, in whole mebibytes. */

@@ -66,6 +66,9 @@ export class SendMemory {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
 
+  /** No reader loses events or its connection unless `isExhausted` holds for the process. */
+  constructor(readonly isExhausted: () => boolean = () => false) {}
+
   get usedBytes(): number {
     return this.#queuedBytes + this.#heldBytes;
   }
@@ -174,7 +177,7 @@ export class SendMemory {
       this.#stalledBytes += hold.bytes;
     }
     this.#shortenQueues(nowMs);
-    this.#disconnectAbandoned(nowMs);
+    if (this.isExhausted()) this.#disconnectAbandoned(nowMs);
     this.#timer = undefined;
     this.#changed();
   };
@@ -187,7 +190,7 @@ export class SendMemory {
       if (this.#queuedBytes < this.budgetBytes) return;
       if (queue.isLagging) queue.rewind();
     }
-    if (this.#queuedBytes < LOSS_FACTOR * this.budgetBytes) return;
+    if (this.#queuedBytes < LOSS_FACTOR * this.budgetBytes || !this.isExhausted()) return;
     for (const queue of stalled) queue.freeze();
   }
 

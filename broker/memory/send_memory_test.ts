@@ -7,8 +7,8 @@ import { emptyHold, SendMemory } from "./send_memory.ts";
 const MIB = 2 ** 20;
 const pass = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-function memoryOf(budgetMib: number): SendMemory {
-  const memory = new SendMemory();
+function memoryOf(budgetMib: number, isExhausted = true): SendMemory {
+  const memory = new SendMemory(() => isExhausted);
   memory.budgetBytes = budgetMib * MIB;
   return memory;
 }
@@ -81,5 +81,18 @@ Deno.test("unread answers cost their connections only far beyond the budget", as
   assertEquals(memory.usedBytes, 20 * MIB);
   await pass(60_000);
   assertEquals(memory.usedBytes, 8 * MIB);
+  memory.close();
+});
+
+Deno.test("no reader loses anything while the process has memory left", async () => {
+  using _clock = new VirtualClock();
+  const memory = memoryOf(1, false);
+  let losses = 0;
+  const lose = () => losses++;
+  memory.queues.add({ isStalled: () => true, isLagging: true, rewind() {}, freeze: lose });
+  memory.chargeQueued(20 * MIB);
+  for (let count = 0; count < 5; count++) memory.resize(emptyHold(lose), 4 * MIB);
+  await pass(60_000);
+  assertEquals(losses, 0);
   memory.close();
 });

@@ -12,7 +12,13 @@ import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
-import { heapLimitBytes, isHeapCapped, poolBytes, spareBytes } from "../memory/budgets.ts";
+import {
+  heapLimitBytes,
+  isExhausted,
+  isHeapCapped,
+  poolBytes,
+  spareBytes,
+} from "../memory/budgets.ts";
 import { MemoryPool } from "../memory/memory_pool.ts";
 import { SendMemory } from "../memory/send_memory.ts";
 import type { BrokerSettings } from "../config/settings.ts";
@@ -93,7 +99,7 @@ export function makeParts(
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log, clock),
   });
   const { memoryBytes = Number.MAX_SAFE_INTEGER, sharedBudgets = [] } = settings;
-  const sending = new SendMemory();
+  const sending = new SendMemory(() => isExhausted(memoryBytes));
   const pool = new MemoryPool({
     poolBytes: poolBytes(memoryBytes, settings.workers),
     spareBytes: () => spareBytes(memoryBytes, settings.workers),
