@@ -92,12 +92,13 @@ async function retire(retirement: Retirement, worker: number): Promise<void> {
   const id = workerId(machineName(machine.cluster), worker);
   const path = `/v1/nodes/${id}`;
   print(`${id} is surplus, and runs until its shards have moved`);
+  const drained = new Set<number>();
   let child: SurplusProcess | undefined;
   while (await pause(0)) {
     if (child === undefined || child.hasExited) child = start(worker);
     if (!await pause(POLL_MS)) return;
     try {
-      if (!await drain(retirement, id)) continue;
+      if (!await drain(retirement, id, drained)) continue;
       child.signal("SIGTERM");
       await child.status;
       await ask("POST", `${path}/deregister`).catch(unlessMissing);
@@ -114,14 +115,21 @@ async function retire(retirement: Retirement, worker: number): Promise<void> {
   }
 }
 
-/** Drains a worker if it is live; resolves to whether it has no shards and will get no more. */
-async function drain({ ask }: Retirement, id: string): Promise<boolean> {
+/**
+ * Drains a worker, and adds its incarnation to `drained`. Resolves to whether it has no shards and
+ * will get no more.
+ */
+async function drain({ ask }: Retirement, id: string, drained: Set<number>): Promise<boolean> {
   type View = { node: { status: { lifecycle: string; incarnation: number } } };
   const view = await ask<View>("GET", `/v1/nodes/${id}`)
     .catch(unlessMissing);
-  if (view?.node.status.lifecycle === "live") {
+  const status = view?.node.status;
+  // A last resort is listed as draining, but still takes shards.
+  const mayBeLastResort = status?.lifecycle === "draining" && !drained.has(status.incarnation);
+  if (status?.lifecycle === "live" || mayBeLastResort) {
     // Drain only this run of the worker: the server's next start may want the worker again.
-    await ask("POST", `/v1/nodes/${id}/drain?incarnation=${view.node.status.incarnation}`);
+    await ask("POST", `/v1/nodes/${id}/drain?incarnation=${status.incarnation}`);
+    drained.add(status.incarnation);
     return false;
   }
   const { items } = await ask<{ items: { leader: string; replicas?: string[] }[] }>(

@@ -25,7 +25,9 @@ Deno.test("a certificate lacking a worker's name is refused, with the command to
 async function retire(directory: string): Promise<string[]> {
   const events: string[] = [];
   const node = { node_id: "node-1.worker-2", status: { lifecycle: "draining" } };
+  let drains = 0;
   const answer = (method: string, path: string): unknown => {
+    if (path.includes("/drain?")) drains++;
     if (method !== "DELETE") return { node, items: path.includes("?") ? [{ node }] : [] };
     if (events.push("delete") < 4) throw new ControlPlaneError("it has a shard", 409);
   };
@@ -44,6 +46,7 @@ async function retire(directory: string): Promise<string[]> {
     pause: () => Promise.resolve(true),
     print: () => {},
   });
+  assertEquals(drains, 1, "a worker that is listed as draining may be a last resort");
   return events;
 }
 

@@ -148,7 +148,7 @@ Deno.test("a machine's permission and its drain apply to all its workers", async
 });
 
 Deno.test("a drain or removal outlasts restarts until an activation or deletion", async () => {
-  const { api, manager } = await placedApi([]);
+  const { api, manager, viewer } = await placedApi([]);
   const restart = async () => {
     await api.ask("POST /v1/nodes/n9/deregister", manager);
     await api.ask("POST /v1/nodes", manager, {
@@ -159,6 +159,10 @@ Deno.test("a drain or removal outlasts restarts until an activation or deletion"
     await api.placement.pass();
     const { lifecycle } = api.store.state.nodes.get("n9")!.status;
     const isLastResort = lifecycle === "live" && api.placement.input().drained?.has("n9");
+    const listed = isLastResort ? "draining" : lifecycle;
+    const { body } = await api.ask(`GET /v1/nodes?lifecycle=${listed}`, viewer);
+    assertEquals(body.items.at(-1).node.node_id, "n9");
+    assertEquals((await api.ask("GET /v1/nodes/n9", viewer)).body.node.status.lifecycle, listed);
     return isLastResort ? "last resort" : lifecycle;
   };
   await restart();

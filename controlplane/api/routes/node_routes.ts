@@ -38,6 +38,12 @@ const LifeQuery = z.object({
   }),
 });
 
+/** A last resort is `live` for placement, but is listed as `draining` until it is activated. */
+function listed({ store }: ApiContext, node: Node): Node {
+  if (node.status.lifecycle !== "live" || !isDrained(store.state, node.node_id)) return node;
+  return { ...node, status: { ...node.status, lifecycle: "draining" } };
+}
+
 function viewOf(context: ApiContext, node: Node, heard: HeardNode | undefined) {
   const { nowMs, heartbeats, store, policy } = context;
   const expiryTimeoutMs = heartbeats.terms.expiry_timeout_ms;
@@ -121,7 +127,9 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     query: NodeQuery,
     answers: { 200: json(pageOf(NodeViewBody), "Nodes by id") },
   }, ({ query }) => {
-    const rows = store.state.nodes.under([], afterOf(query)).filter((node) => isMeant(node, query));
+    const rows = store.state.nodes.under([], afterOf(query))
+      .map((node) => listed(context, node))
+      .filter((node) => isMeant(node, query));
     const { items, ...next } = pageFrom(rows, query, ({ node_id }) => node_id);
     const heardOf = heartbeats.fleet.reader();
     return { items: items.map((node) => viewOf(context, node, heardOf(node))), ...next };
@@ -132,7 +140,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     answers: { 200: json(NodeViewBody, "The node") },
   }, ({ path: { node: id } }) => {
     const node = found(store.state.nodes.get(id), `node ${id}`);
-    return viewOf(context, node, heartbeats.fleet.reader()(node));
+    return viewOf(context, listed(context, node), heartbeats.fleet.reader()(node));
   });
   route(`PATCH ${ONE}`, {
     summary: "Change a node's location, labels or capacity, or start or cancel its drain",
@@ -147,7 +155,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     const node = await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
     await switchWorkers(context, node_id, lifecycle);
     if (lifecycle === "draining") await recordDrain(context, node_id);
-    return node;
+    return listed(context, node);
   });
   route(`DELETE ${ONE}`, {
     summary: "Delete a node that has no shards and is not serving",
