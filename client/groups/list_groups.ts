@@ -75,5 +75,6 @@ function entryOf(entry: GroupListEntry): StreamGroupShard {
     oldestClaimMs: entry.oldest_claim_ms,
     highestAttempts: entry.highest_attempts,
     waiting: entry.waiting ?? 0,
+    ...entry.blocked !== undefined && { blocked: entry.blocked },
   };
 }

@@ -106,6 +106,12 @@ async function reports(client: FelixClient, lines: string[]): Promise<void> {
     subject: "orders.7",
     error: "Error: the database is down",
   }, []]);
+  const listed = (await stream.groups()).filter((each) => each.blocked !== undefined);
+  assertEquals(listed.map((each) => [each.group, each.shard, each.blocked]), [[
+    "ordered",
+    shard,
+    1,
+  ]]);
   assert(attempts >= 6);
   await group.claimed(record).deadLetter();
   await poll(() => texts.includes("2"));

@@ -50,6 +50,8 @@ export interface GroupListEntry {
   readonly waiting?: number;
   /** Number of finished records above the offset `committed`; absent: none, or not known. */
   readonly finished?: number;
+  /** Records that hold back an ordered group; absent: none, or not known. */
+  readonly blocked?: number;
 }
 
 /** A page of groups, each with all its shards. */
@@ -97,7 +99,7 @@ export function readGroupListAnswer(body: unknown): GroupListAnswer {
     const entry = members(each);
     const isEntry = typeof entry["group"] === "string" && isCount(entry["committed"] ?? 0) &&
       NUMBERS.every((name) => isCount(entry[name])) && isCount(entry["waiting"] ?? 0) &&
-      isCount(entry["finished"] ?? 0);
+      isCount(entry["finished"] ?? 0) && isCount(entry["blocked"] ?? 0);
     if (!isEntry) throw malformed();
   }
   return body as GroupListAnswer;

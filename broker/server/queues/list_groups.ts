@@ -50,6 +50,7 @@ export async function listGroups(
 
 function entryOf(shard: ShardGroups, index: number, group: string): GroupListEntry {
   const view = shard.group(group).describe();
+  const blocked = shard.group(group).blockingRecords().length;
   return {
     group,
     shard: index,
@@ -62,5 +63,6 @@ function entryOf(shard: ShardGroups, index: number, group: string): GroupListEnt
     highest_attempts: view.highestAttempts,
     waiting: view.waiting,
     ...(view.finishedAhead === 0 ? {} : { finished: view.finishedAhead }),
+    ...blocked > 0 && { blocked },
   };
 }

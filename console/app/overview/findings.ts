@@ -86,6 +86,15 @@ export function findingsOf(evidence: Evidence): Finding[] {
       remedy: "Start the missing brokers or add one. Replicas are then restored automatically.",
       command: "felix placement replication --lacking",
     },
+    ...groups.map(({ stream, group, blocked = 0 }): Finding | false =>
+      blocked > 0 && {
+        kind: "Blocked group",
+        tone: "warn",
+        text: `${plural(blocked, "blocking record")} in ${stream} / ${group}`,
+        href: href(namespace, "queues", stream, group),
+        remedy: "Later records wait until the handler succeeds. Fix it, or dead-letter the record.",
+      }
+    ),
     ...groups.filter(({ deadLetters }) => deadLetters > 0).map((
       { stream, group, deadLetters },
     ): Finding => ({

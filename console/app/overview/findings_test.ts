@@ -39,7 +39,7 @@ Deno.test("problems are sorted by urgency, and a leaderless shard is listed only
     namespace: "shop",
     nodes: [{ node: { nodeId: "broker-2", status: { lifecycle: "down" } } } as NodeInfo],
     shards: [shard("orders", "broker-1"), shard("orders", "broker-3"), shard("audit", null)],
-    groups: activityWith([1, 2, 3, 4]).groups(),
+    groups: activityWith([1, 2, 3, 4]).groups().map((group) => ({ ...group, blocked: 1 })),
     failures: new Map(),
     states: [],
     nowMs: 0,
@@ -48,6 +48,7 @@ Deno.test("problems are sorted by urgency, and a leaderless shard is listed only
     "No leader: 1 shard of shop/audit",
     "Broker down: broker-2",
     "Under-replicated: 2 shards of shop/orders",
+    "Blocked group: 1 blocking record in orders / billing",
     "Growing lag: 4 unfinished records in orders / billing",
   ]);
 });

@@ -12,6 +12,8 @@ export interface GroupSummary {
   readonly finished: number;
   readonly inFlight: number;
   readonly deadLetters: number;
+  /** Number of records that hold back an ordered group. */
+  readonly blocked?: number;
   /** Job counts by state, if they were requested and the brokers support queues. */
   readonly counts?: JobCounts | null;
 }
@@ -29,6 +31,7 @@ export async function groupsOf(view: NamespaceView, stream: string): Promise<Gro
       finished: sum(({ tail, lag }) => tail - lag),
       inFlight: sum(({ inFlight }) => inFlight),
       deadLetters: sum(({ deadLetters }) => deadLetters),
+      blocked: sum(({ blocked = 0 }) => blocked),
     };
   });
 }
