@@ -27,8 +27,15 @@ const TOPICS = [
   { name: "kafka, one copy", replicas: [0], fsync: true, durability: "fsynced by the broker" },
 ];
 
-/** Starts the brokers, owned by `resources`. Returns `null` if Kafka or Java is missing. */
-export async function startKafkaBrokers(resources: AsyncDisposableStack) {
+/**
+ * Starts the brokers, owned by `resources`. `advertise` gives the port that clients are to use in
+ * place of a broker's own. Returns `null` if Kafka or Java is missing.
+ */
+export async function startKafkaBrokers(
+  resources: AsyncDisposableStack,
+  ids: readonly number[] = BROKERS,
+  advertise = (port: number) => Promise.resolve(port),
+) {
   const command = findProgram("java");
   if (command === null || await Deno.stat(LIBRARIES).catch(() => null) === null) return null;
   const java = (...args: string[]): string[] => ["-Xmx1g", "-cp", `${LIBRARIES}/*`, ...args];
@@ -36,11 +43,11 @@ export async function startKafkaBrokers(resources: AsyncDisposableStack) {
   const { caFile, certFile, keyFile } = await provideCertificates(path);
   const keyStore = await Promise.all([keyFile, certFile].map((file) => Deno.readTextFile(file)));
   await Deno.writeTextFile(`${path}/keystore.pem`, keyStore.join("\n"), { mode: 0o600 });
-  const ports = await freePorts(2 * BROKERS.length);
-  const controllerPorts = ports.splice(BROKERS.length);
-  const voters = BROKERS.map((id) => `${id}@127.0.0.1:${controllerPorts[id]}`);
+  const ports = await freePorts(2 * ids.length);
+  const controllerPorts = ports.splice(ids.length);
+  const voters = ids.map((id) => `${id}@127.0.0.1:${controllerPorts[id]}`);
   const brokers: Child[] = [];
-  for (const id of BROKERS) {
+  for (const id of ids) {
     const file = `${path}/${id}.properties`;
     const settings = `
       process.roles=broker,controller
@@ -48,6 +55,8 @@ export async function startKafkaBrokers(resources: AsyncDisposableStack) {
       controller.quorum.voters=${voters}
       controller.listener.names=CONTROLLER
       listeners=SSL://127.0.0.1:${ports[id]},CONTROLLER://127.0.0.1:${controllerPorts[id]}
+      advertised.listeners=SSL://127.0.0.1:${await advertise(ports[id]!)}
+      offsets.topic.replication.factor=${ids.length}
       listener.security.protocol.map=SSL:SSL,CONTROLLER:PLAINTEXT
       inter.broker.listener.name=SSL
       ssl.keystore.type=PEM

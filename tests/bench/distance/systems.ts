@@ -7,10 +7,10 @@ import { Queue } from "bullmq";
 import { connectTo } from "../../support/dev_client.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
-import { Child } from "../child.ts";
 import { makeStream, publishBatch, PULL_RECORDS, SUBJECT } from "../load/jetstream_load.ts";
 import { startJetStream, startRedis } from "../load/peer_servers.ts";
 import { makeCertificates } from "../session.ts";
+import { relayed } from "./relayed.ts";
 
 export interface System {
   /** Stores `count` records as one batch, and waits for the acknowledgement. */
@@ -23,11 +23,6 @@ export interface System {
 type Start = (resources: AsyncDisposableStack, roundTripMs: number) => Promise<System | null>;
 
 const PAGE_JOBS = 1024;
-
-async function relayed(resources: AsyncDisposableStack, port: number, roundTripMs: number) {
-  const relay = resources.use(Child.module("distance/relay.ts", [`${port}`, `${roundTripMs}`]));
-  return (await relay.answer<{ port: number }>()).port;
-}
 
 export const SYSTEMS: Readonly<Record<string, Start>> = {
   async Felix(resources, roundTripMs) {
