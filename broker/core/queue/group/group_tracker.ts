@@ -5,13 +5,11 @@
 
 import { invariant } from "../../core_error.ts";
 import type { Claim, Claimed, ClaimRequest, Delivery } from "../shared/claim.ts";
-import { Lanes } from "./priority_lanes.ts";
+import { DeliveryOrder, type OrderRules } from "./delivery_order.ts";
+import type { Lanes } from "./priority_lanes.ts";
 import { HeldIndex } from "./held_index.ts";
 import { LostJobs } from "./lost_jobs.ts";
-import { Redeliveries } from "./redeliveries.ts";
-import { isResumedTurn } from "./resumed_turns.ts";
 import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
-import type { KeyRate } from "./key_rate.ts";
 import { isListed, isPrefetched, ParkedJob, wasLost } from "./job_state.ts";
 import type {
   ClaimedJob,
@@ -72,37 +70,25 @@ export interface TrackerObserver {
 }
 
 /** The group settings that `GroupTracker` enforces. */
-export interface TrackerRules {
+export interface TrackerRules extends OrderRules {
   /** Maximum delivery attempts per record. If undefined, the broker's limit applies. */
   readonly attempts: number | undefined;
   readonly concurrency: number;
-  /**
-   * Maximum jobs in flight per key. `null` turns off ordering by key and priority, so that records
-   * are delivered in offset order.
-   */
-  readonly perKey: number | null;
-  readonly keyRate?: KeyRate | null;
-  /** See `Lanes.isOrdered`. */
-  readonly isOrdered?: boolean;
-  /** Whether parked and delayed jobs hold no slot of their key. */
-  readonly countsOnlyRunning?: boolean;
 }
 
 /** Tracks the cursor, claims and pending redeliveries of one group on one shard. */
 export class GroupTracker {
   /** The cursor: every offset below it is finished. */
   committed: number;
+  readonly order: DeliveryOrder;
   #maxAttempts: number;
   /** Whether a poll has had the chance to raise `#maxAttempts`. */
   #wasPolled = false;
   readonly #maxInFlight: number;
   readonly #observer: TrackerObserver | undefined;
   #rules: TrackerRules = { attempts: undefined, concurrency: Infinity, perKey: null };
-  #lanes: Lanes | null = null;
   /** Maximum attempts by offset, for unfinished jobs that override the group's limit. */
   readonly #limits = new Map<number, number>();
-  /** The offset after the highest one that this tracker has delivered. */
-  #highWater: number;
   /** Records below this offset may have been delivered before a restart or a change of leader. */
   readonly #inheritedBelow: number;
   readonly #held = new Map<number, Held>();
@@ -110,15 +96,6 @@ export class GroupTracker {
   #heldBelow = 0;
   /** The ready offsets that await redelivery. */
   readonly #owed = new OffsetSet();
-  /** The offsets of `#owed` in their order of delivery, unless the group has lanes. */
-  readonly #redeliveries = new Redeliveries();
-  /** See `isResumedTurn`. */
-  #resumedStreak = 0;
-  /**
-   * The log, once a queue's worker has polled. From then on, a job whose back-off ends goes after
-   * the records below the log's tail. In a plain consumer group it goes first.
-   */
-  retriesAfter: { readonly tail: number } | null = null;
   /** Delivery counts of the records in `#owed`; absent if zero. */
   readonly #attempts = new Map<number, number>();
   /** Finished offsets at or above the cursor. */
@@ -150,11 +127,6 @@ export class GroupTracker {
   readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.limitOf(offset));
   /** The `base` of the last `trim` call, which finished the records that retention had removed. */
   #trimmedTo = 0;
-  /**
-   * Records below this offset that await redelivery were added to `#lanes` directly, because the
-   * log scan starts here and will not find them.
-   */
-  #placedBelow = 0;
   /** Offsets whose last attempt has expired, and which still have to be dead-lettered. */
   #spent: number[] = [];
   /** No record in `#held` becomes due for redelivery before this time. */
@@ -176,7 +148,18 @@ export class GroupTracker {
   }, observer?: TrackerObserver) {
     this.#observer = observer;
     this.committed = options.committed;
-    this.#highWater = options.committed;
+    this.order = new DeliveryOrder({
+      held: this.#held,
+      owed: this.#owed,
+      finished: this.#finished,
+      resumed: this.#resumed,
+      blocking: this.#blocking,
+      isReady: (offset) => this.stateOf(offset) === "ready",
+      isResting: (offset) => this.timed.delayed.has(offset) || this.timed.parked.has(offset),
+      isScarce: () => observer?.mayPostpone?.() === false,
+      takesNew: () => this.#takesNew,
+      takesAgain: (offset) => this.#takesAgain(offset),
+    }, options.committed);
     this.#inheritedBelow = options.inheritedBelow;
     this.#maxAttempts = options.maxAttempts;
     this.#maxInFlight = options.maxInFlight;
@@ -246,7 +229,7 @@ export class GroupTracker {
 
   /** Whether the group has delivered a record or moved beyond offset 0. */
   get used(): boolean {
-    return this.#highWater > 0;
+    return this.order.highWater > 0;
   }
 
   /** Lower bound on when a record in flight is next due for redelivery; `Infinity` if none. */
@@ -262,17 +245,12 @@ export class GroupTracker {
   /** Whether a poll might find a record to deliver. `tail` is the end of the log. */
   hasWork(tail: number): boolean {
     if (this.#freeSlots <= 0) return false;
-    if (this.#lost.next !== undefined) return true;
-    if (this.#lanes === null) {
-      if (this.#redeliveries.resumed !== undefined) return true;
-      return this.#nextOwed !== undefined || (this.#highWater < tail && this.#takesNew);
-    }
-    return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
+    return this.#lost.next !== undefined || this.order.hasNext(tail);
   }
 
   /** Whether a poll finds nothing below `end`, but could deliver a record beyond it. */
   needsRecords(end: number): boolean {
-    return this.#freeSlots > 0 && this.#takesNew && !this.#lanes?.isFull && !this.hasWork(end);
+    return this.#freeSlots > 0 && this.#takesNew && !this.lanes?.isFull && !this.hasWork(end);
   }
 
   /**
@@ -280,7 +258,7 @@ export class GroupTracker {
    * The caller must fill them from the log before calling `claim`.
    */
   get lanes(): Lanes | null {
-    return this.#lanes;
+    return this.order.lanes;
   }
 
   /** Sets the limits for future deliveries. Existing claims are not revoked. */
@@ -288,27 +266,7 @@ export class GroupTracker {
     const before = this.#rules;
     this.#rules = rules;
     if (rules.attempts !== before.attempts) this.#nextSpentMs = this.#nextLapseMs;
-    const hasSameLanes = rules.perKey === before.perKey && rules.keyRate === before.keyRate &&
-      !rules.isOrdered === !before.isOrdered &&
-      !rules.countsOnlyRunning === !before.countsOnlyRunning;
-    if (hasSameLanes) return;
-    this.#highWater = this.committed;
-    const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
-    if (lanes !== null) {
-      lanes.blocking = this.#blocking;
-      lanes.resumed = this.#resumed;
-      lanes.keyRate = rules.keyRate ?? null;
-      lanes.isOrdered = rules.isOrdered ?? false;
-      lanes.isScarce = this.#isScarce;
-      if (rules.countsOnlyRunning) lanes.isResting = this.#isResting;
-    }
-    for (const offset of this.#held.keys()) lanes?.held(offset);
-    // The log scan refills the new queues only from this offset on. Records below it that await
-    // redelivery must be added here.
-    this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
-    for (const [from, to] of this.#owed.runs(0, this.#placedBelow)) {
-      for (let offset = from; offset < to; offset++) lanes?.owed(offset);
-    }
+    this.order.setRules(rules, this.committed, this.#trimmedTo);
   }
 
   /** Overrides the group's maximum attempts for one unfinished job. */
@@ -514,7 +472,7 @@ export class GroupTracker {
 
   /**
    * Claims records for a consumer. A member that has reconnected first gets its old claims back.
-   * Next come jobs whose worker stopped responding, then the others in the order of `#next`.
+   * Next come jobs whose worker stopped responding, then the others as `order` chooses them.
    */
   claim(request: ClaimRequest): Claimed {
     const { nowMs, tail, max, holder, token, free = Infinity } = request;
@@ -557,54 +515,20 @@ export class GroupTracker {
       claims.length < max && this.#freeSlots + exhausted.length > 0;
     while (hasCapacity()) {
       const lost = this.#lost.next;
-      const offset = lost ?? this.#next(tail);
+      const offset = lost ?? this.order.next(tail);
       if (offset === undefined) break;
       give(offset, "deliver", lost !== undefined);
     }
-    const left = this.#lanes?.hasReady ?? (!this.#owed.empty || this.#highWater < tail);
+    const left = this.order.hasWaiting(tail);
     claims.sort((one, other) => one.offset - other.offset);
     return { claims, exhausted, capped: claims.length < max && left };
   }
 
-  /** The offset of the next record to deliver, if any. */
-  #next(tail: number): number | undefined {
-    if (this.#lanes !== null) {
-      const offset = this.#takesNew ? this.#lanes.take(this.#isReady) : undefined;
-      this.#highWater = Math.max(this.#highWater, (offset ?? -1) + 1);
-      return offset;
-    }
-    const { resumed } = this.#redeliveries;
-    if (resumed !== undefined && isResumedTurn(this.#resumedStreak++, this.#isScarce())) {
-      return resumed;
-    }
-    this.#resumedStreak = 0;
-    return this.#nextUnresumed(tail) ?? resumed;
-  }
-
-  #nextUnresumed(tail: number): number | undefined {
-    while (this.#highWater < tail && this.#takesNew) {
-      const offset = this.#finished.gapFrom(this.#highWater);
-      const again = this.#redeliveries.before(offset);
-      if (again !== undefined) return again;
-      this.#highWater = Math.min(offset + 1, tail);
-      if (offset < tail && !this.#held.has(offset) && !this.#owed.has(offset)) return offset;
-    }
-    return this.#nextOwed;
-  }
-
   /** A redriven job needs more memory if it fails again, so it waits for those that back off. */
-  get #nextOwed(): number | undefined {
-    const offset = this.#redeliveries.before(Infinity);
-    if (offset === undefined || this.#delayed === 0 || this.#attempts.has(offset)) return offset;
-    return offset >= this.committed || this.#takesNew ? offset : undefined;
+  #takesAgain(offset: number): boolean {
+    if (this.#delayed === 0 || this.#attempts.has(offset)) return true;
+    return offset >= this.committed || this.#takesNew;
   }
-
-  readonly #isScarce = (): boolean => this.#observer?.mayPostpone?.() === false;
-
-  readonly #isResting = (offset: number): boolean =>
-    this.timed.delayed.has(offset) || this.timed.parked.has(offset);
-
-  readonly #isReady = (offset: number): boolean => this.stateOf(offset) === "ready";
 
   /** Starts the timeouts of claims as their poll is answered, unless they have ended meanwhile. */
   send(claims: readonly Claim[], visibilityMs: number, nowMs: number): void {
@@ -704,7 +628,7 @@ export class GroupTracker {
     if (offset < this.committed || this.#finished.has(offset)) return "finished";
     // The claims of an ordered group are durable, and it leaves records behind its high-water mark.
     if (this.#rules.isOrdered) return "not_handed_out";
-    const known = offset < this.#highWater || offset < this.#inheritedBelow;
+    const known = offset < this.order.highWater || offset < this.#inheritedBelow;
     return known ? "open" : "not_handed_out";
   }
 
@@ -767,17 +691,16 @@ export class GroupTracker {
       if (state !== "finished") removed.delete(offset);
       // Queue for delivery a waiting job that retention removed from the stream but that is still
       // readable. The log scan starts at `base` and would miss it.
-      const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
-      if (state !== "ready" || isPlaced) continue;
+      if (state !== "ready" || this.order.isPlaced(offset)) continue;
       this.#become(offset, "trim", ready(this.attemptsOf(offset)));
     }
-    this.#placedBelow = this.#trimmedTo = base;
+    this.#trimmedTo = base;
     const { committed } = this;
     let trimmed = 0;
     for (const [offset, held] of this.#held) {
       if (!removed.has(offset)) continue;
       if (offset < committed) trimmed++;
-      this.#lanes?.finished(offset);
+      this.lanes?.finished(offset);
       this.#unhold(offset, held);
     }
     for (const known of [this.#attempts, this.#limits, this.#resumed]) {
@@ -788,7 +711,7 @@ export class GroupTracker {
       this.#skippedBefore.set(base, base - skippedFrom);
     }
     trimmed += this.#owed.sizeBelow(committed) - this.#finished.size;
-    this.#redeliveries.deleteAll(removed);
+    this.order.trimmed(base, removed);
     for (const [from, to] of removed.runs()) {
       this.#owed.delete(from, to);
       this.#reopened.delete(from, to);
@@ -957,7 +880,7 @@ export class GroupTracker {
     if (before !== undefined) this.#unhold(offset, before);
     else if (from === "ready" && !this.#owed.empty) {
       this.#owed.delete(offset);
-      this.#redeliveries.delete(offset);
+      this.order.delete(offset);
       this.#attempts.delete(offset);
     } else if (from === "finished" && next.state !== "finished") {
       if (offset < this.committed) this.#reopened.add(offset);
@@ -970,16 +893,11 @@ export class GroupTracker {
       this.#resumed.delete(offset);
     }
     if (next.state === "ready") {
-      const yields = event === "due" && from === "delayed" && this.#mayYield(next.attempts);
-      const tail = yields ? this.retriesAfter?.tail : undefined;
       this.#owed.add(offset);
-      if (this.#lanes !== null) this.#redeliveries.add(offset);
-      else if (this.#resumed.has(offset)) this.#redeliveries.addResumed(offset);
-      else this.#redeliveries.add(offset, tail);
-      this.#lanes?.owed(offset, tail);
+      this.order.add(offset, next.attempts, event === "due" && from === "delayed");
       if (next.attempts > 0) this.#attempts.set(offset, next.attempts);
     } else if (next.state === "finished") {
-      this.#lanes?.finished(offset);
+      this.lanes?.finished(offset);
       this.#limits.delete(offset);
       this.#skippedBefore.delete(offset);
       // Most acks arrive in order, and move the cursor without changing a set.
@@ -988,14 +906,6 @@ export class GroupTracker {
       else this.#reopened.delete(offset);
     } else this.#hold(offset, next);
     this.#observer?.changed(offset, event, before, next, forMs);
-  }
-
-  /**
-   * Whether a job whose back-off has ended may wait behind the backlog. If a whole backlog fails,
-   * its retries would otherwise all be in memory at once.
-   */
-  #mayYield(attempts: number): boolean {
-    return attempts === 0 || !this.#isScarce();
   }
 
   /** Moves the deadline of a claim, which stays the same object. */
@@ -1024,7 +934,7 @@ export class GroupTracker {
       if (held.blocksKey) this.#blocking.add(offset);
       this.needsKeys ||= held.blocksKey;
     }
-    this.#lanes?.held(offset);
+    this.lanes?.held(offset);
     this.#lapsesAt(offset, held);
   }
 
@@ -1064,7 +974,7 @@ export class GroupTracker {
     invariant(!this.#held.has(this.committed), "B16: the cursor passes only finished records");
     this.#finished.deleteBelow(end);
     this.committed = end;
-    this.#highWater = Math.max(this.#highWater, end);
+    this.order.reached(end);
   }
 
   /**

@@ -1,0 +1,181 @@
+// Chooses which ready record a group delivers next (spec/semantics.md §8.2): from its lanes if it
+// has keys, priorities or an order, and otherwise by offset, with redeliveries in their turn. It
+// changes no record's state; `GroupTracker` does, and reports here what has become ready.
+
+import type { OffsetSet } from "../journal/offset_set.ts";
+import type { KeyRate } from "./key_rate.ts";
+import { Lanes } from "./priority_lanes.ts";
+import { Redeliveries } from "./redeliveries.ts";
+import { isResumedTurn } from "./resumed_turns.ts";
+
+/** The group settings that decide the order. */
+export interface OrderRules {
+  /**
+   * Maximum jobs in flight per key. `null` turns off ordering by key and priority, so that records
+   * are delivered in offset order.
+   */
+  readonly perKey: number | null;
+  readonly keyRate?: KeyRate | null;
+  /** See `Lanes.isOrdered`. */
+  readonly isOrdered?: boolean;
+  /** Whether parked and delayed jobs hold no slot of their key. */
+  readonly countsOnlyRunning?: boolean;
+}
+
+/** What the order reads of the tracker's state. */
+export interface TrackedRecords {
+  readonly held: ReadonlyMap<number, unknown>;
+  readonly owed: OffsetSet;
+  readonly finished: OffsetSet;
+  readonly resumed: ReadonlySet<number>;
+  readonly blocking: ReadonlySet<number>;
+  readonly isReady: (offset: number) => boolean;
+  /** Whether a job is parked or in back-off. */
+  readonly isResting: (offset: number) => boolean;
+  /** Whether the job memory is scarce. */
+  readonly isScarce: () => boolean;
+  /** Whether the job memory allows further records to be started. */
+  readonly takesNew: () => boolean;
+  /** Whether the job memory allows this record of `owed` to be started. */
+  readonly takesAgain: (offset: number) => boolean;
+}
+
+export class DeliveryOrder {
+  /**
+   * The log, once a queue's worker has polled. From then on, a job whose back-off ends goes after
+   * the records below the log's tail. In a plain consumer group it goes first.
+   */
+  retriesAfter: { readonly tail: number } | null = null;
+  readonly #records: TrackedRecords;
+  #rules: OrderRules = { perKey: null };
+  #lanes: Lanes | null = null;
+  #highWater: number;
+  /** The owed offsets in their order of delivery, unless the group has lanes. */
+  readonly #redeliveries = new Redeliveries();
+  /** See `isResumedTurn`. */
+  #resumedStreak = 0;
+  /**
+   * Records below this offset that await redelivery were added to `#lanes` directly, because the
+   * log scan starts here and will not find them.
+   */
+  #placedBelow = 0;
+
+  constructor(records: TrackedRecords, cursor: number) {
+    this.#records = records;
+    this.#highWater = cursor;
+  }
+
+  /** See `GroupTracker.lanes`. */
+  get lanes(): Lanes | null {
+    return this.#lanes;
+  }
+
+  /** The offset after the highest one that was delivered, and at least the cursor. */
+  get highWater(): number {
+    return this.#highWater;
+  }
+
+  /** Rebuilds the lanes if `rules` need others. The log has no record below `base`. */
+  setRules(rules: OrderRules, cursor: number, base: number): void {
+    const before = this.#rules;
+    this.#rules = rules;
+    const hasSameLanes = rules.perKey === before.perKey && rules.keyRate === before.keyRate &&
+      !rules.isOrdered === !before.isOrdered &&
+      !rules.countsOnlyRunning === !before.countsOnlyRunning;
+    if (hasSameLanes) return;
+    this.#highWater = cursor;
+    this.#placedBelow = Math.max(cursor, base);
+    const lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
+    this.#lanes = lanes;
+    if (lanes === null) return;
+    const records = this.#records;
+    lanes.blocking = records.blocking;
+    lanes.resumed = records.resumed;
+    lanes.keyRate = rules.keyRate ?? null;
+    lanes.isOrdered = rules.isOrdered ?? false;
+    lanes.isScarce = records.isScarce;
+    if (rules.countsOnlyRunning) lanes.isResting = records.isResting;
+    for (const offset of records.held.keys()) lanes.held(offset);
+    for (const [from, to] of records.owed.runs(0, this.#placedBelow)) {
+      for (let offset = from; offset < to; offset++) lanes.owed(offset);
+    }
+  }
+
+  /** Whether `next` might find a record, if need be after a scan of the log below `tail`. */
+  hasNext(tail: number): boolean {
+    const { takesNew } = this.#records;
+    if (this.#lanes === null) {
+      if (this.#redeliveries.resumed !== undefined) return true;
+      return this.#nextOwed !== undefined || (this.#highWater < tail && takesNew());
+    }
+    return takesNew() && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
+  }
+
+  /** Whether records are known to wait, even if the job memory allows none to start. */
+  hasWaiting(tail: number): boolean {
+    return this.#lanes?.hasReady ?? (!this.#records.owed.empty || this.#highWater < tail);
+  }
+
+  /** The offset of the next record to deliver, if any. The caller must claim it. */
+  next(tail: number): number | undefined {
+    const { takesNew, isReady, isScarce } = this.#records;
+    if (this.#lanes !== null) {
+      const offset = takesNew() ? this.#lanes.take(isReady) : undefined;
+      if (offset !== undefined) this.reached(offset + 1);
+      return offset;
+    }
+    const { resumed } = this.#redeliveries;
+    if (resumed !== undefined && isResumedTurn(this.#resumedStreak++, isScarce())) return resumed;
+    this.#resumedStreak = 0;
+    return this.#nextUnresumed(tail) ?? resumed;
+  }
+
+  /** Queues a record for redelivery, after `attempts` deliveries. */
+  add(offset: number, attempts: number, endsBackoff: boolean): void {
+    // If a whole backlog fails, retries that wait behind it would all be in memory at once.
+    const yields = endsBackoff && (attempts === 0 || !this.#records.isScarce());
+    const tail = yields ? this.retriesAfter?.tail : undefined;
+    if (this.#lanes !== null) this.#redeliveries.add(offset);
+    else if (this.#records.resumed.has(offset)) this.#redeliveries.addResumed(offset);
+    else this.#redeliveries.add(offset, tail);
+    this.#lanes?.owed(offset, tail);
+  }
+
+  /** Forgets a record that no longer awaits redelivery. */
+  delete(offset: number): void {
+    this.#redeliveries.delete(offset);
+  }
+
+  /** Raises `highWater` to `end`. */
+  reached(end: number): void {
+    this.#highWater = Math.max(this.#highWater, end);
+  }
+
+  /** Whether a record is queued without the help of the log scan. */
+  isPlaced(offset: number): boolean {
+    return this.#records.owed.has(offset) && offset < this.#placedBelow;
+  }
+
+  /** Forgets the records that retention has removed. The log now starts at `base`. */
+  trimmed(base: number, removed: OffsetSet): void {
+    this.#placedBelow = base;
+    this.#redeliveries.deleteAll(removed);
+  }
+
+  #nextUnresumed(tail: number): number | undefined {
+    const { held, owed, finished, takesNew } = this.#records;
+    while (this.#highWater < tail && takesNew()) {
+      const offset = finished.gapFrom(this.#highWater);
+      const again = this.#redeliveries.before(offset);
+      if (again !== undefined) return again;
+      this.#highWater = Math.min(offset + 1, tail);
+      if (offset < tail && !held.has(offset) && !owed.has(offset)) return offset;
+    }
+    return this.#nextOwed;
+  }
+
+  get #nextOwed(): number | undefined {
+    const offset = this.#redeliveries.before(Infinity);
+    return offset !== undefined && this.#records.takesAgain(offset) ? offset : undefined;
+  }
+}
