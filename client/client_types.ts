@@ -3,6 +3,7 @@
 import type { IterableCacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import type {
+  BatchGroupHandle,
   GroupHandle,
   GroupOptions,
   KafkaGroupList,
@@ -110,7 +111,17 @@ export interface NamespaceView {
   /** Lists the Kafka consumer groups that the token may read, with their lag. */
   kafkaGroups(options?: KafkaGroupsOptions): Promise<KafkaGroupList>;
   /** Returns a handle for a consumer group on a stream in this namespace. */
-  group(stream: string, group: string, options?: StreamGroupOptions): GroupHandle;
+  group<Handle = BatchGroupHandle>(
+    stream: string,
+    group: string,
+    options?: StreamGroupOptions,
+  ): NoInfer<Handle>;
+  /** The signature that another implementation needs, whose groups may lack `consumeBatch`. */
+  group<_Handle = BatchGroupHandle>(
+    stream: string,
+    group: string,
+    options?: StreamGroupOptions,
+  ): GroupHandle;
 }
 
 /** A client for one tenant. Share it: all methods may be called concurrently. */
@@ -142,7 +153,17 @@ export interface FelixClient extends AsyncDisposable {
   /** Returns a handle for a cache's counters; sends no request. */
   counters(cache: string, options?: HandleOptions): CounterHandle;
   /** Returns a handle for a consumer group, which reads a stream as a queue; sends no request. */
-  group(stream: string, group: string, options?: GroupOptions): GroupHandle;
+  group<Handle = BatchGroupHandle>(
+    stream: string,
+    group: string,
+    options?: GroupOptions,
+  ): NoInfer<Handle>;
+  /** The signature that another implementation needs, whose groups may lack `consumeBatch`. */
+  group<_Handle = BatchGroupHandle>(
+    stream: string,
+    group: string,
+    options?: GroupOptions,
+  ): GroupHandle;
   /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
   queue<Data = unknown, Result = unknown, Input = Data>(
     name: string,

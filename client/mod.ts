@@ -61,6 +61,7 @@ export type {
 } from "./cache/counter_handle.ts";
 export type { Claim, ClaimControl, DeadLetter, RecordReference } from "./groups/claim_types.ts";
 export type {
+  BatchGroupHandle,
   BlockingRecord,
   GroupDescription,
   GroupHandle,
@@ -76,7 +77,9 @@ export type {
   StreamGroupShard,
 } from "./groups/group_types.ts";
 export type {
+  BatchRecord,
   ClaimHandler,
+  ConsumeBatchOptions,
   GroupWorker,
   GroupWorkerOptions,
   HandlerContext,

@@ -5,6 +5,8 @@
 export const DENO_FEATURE_SUBJECTS = 0x02;
 /** Bit of `deno_features`: `stream_read` may have `newest`. */
 export const DENO_FEATURE_NEWEST = 0x04;
+/** Bit of `deno_features`: a group's settings may have `whole_shard`. */
+export const DENO_FEATURE_SHARD_ORDER = 0x200;
 
 const MAX_FILTERS = 256;
 const MAX_TOKENS = 16;

@@ -26,6 +26,7 @@ export { GroupJournal } from "./queue/journal/group_journal.ts";
 export { deliveryOf } from "./queue/shared/claim.ts";
 export { GroupRefused } from "./queue/shared/group_refused.ts";
 export type { Group } from "./queue/group/group.ts";
+export type { DeliveryChange, DeliverySettings } from "./queue/journal/delivery_settings.ts";
 export { ShardGroups } from "./queue/shard_groups.ts";
 export { HEADROOM_BYTES } from "./stream/envelope.ts";
 export type { Delivery, EncodeStats, Envelope, FrameShape } from "./stream/envelope.ts";

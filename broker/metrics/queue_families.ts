@@ -49,12 +49,12 @@ export function queueFamilies(groups: DurableGroups | null): Family[] {
     ),
     gauge(
       "felix_group_blocked_subjects",
-      "Subjects of an ordered group that a failed record holds back",
+      "Subjects of an ordered group that a failed or slow record holds back",
       () => blocked().map(({ queue, group, subjects }) => ({ queue, group, value: subjects })),
     ),
     gauge(
       "felix_group_blocked_attempts",
-      "The most deliveries of a failed record that holds back a subject of an ordered group",
+      "The most deliveries of a record that holds back a subject of an ordered group",
       () => blocked().map(({ queue, group, attempts }) => ({ queue, group, value: attempts })),
       Math.max,
     ),

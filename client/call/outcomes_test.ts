@@ -135,7 +135,7 @@ const WITHOUT_REQUEST: Record<keyof Handles, string> = {
   cache: "putVersioned getOrMiss getOrSet withLock tryLock",
   counters: "",
   producer: "resolve close newId stop end",
-  group: "pollAs claimed claimOf consume startWorker",
+  group: "pollAs claimed claimOf consume consumeBatch startWorker",
   claim: "header traced text json complete fail ackInBatch release hold",
   queue: "request work workBatch claimed link childJobs job retryDead runSchedule ensureRetention",
   job: "follow result retry census",

@@ -11,7 +11,7 @@ type Method = (...args: unknown[]) => unknown;
 /** Methods that return another handle. */
 const HANDLES = new Set(["group", "job", "claimed"]);
 /** Methods that return at once; the work they start waits for the stream's creation itself. */
-const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume"]);
+const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume", "consumeBatch"]);
 /** Methods that return an async generator. */
 const GENERATORS = new Set(["jobs", "follow", "readDeadLetters", "entries"]);
 

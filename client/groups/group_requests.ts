@@ -5,13 +5,13 @@ import type { Effect } from "../call/retry_policy.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
-import type { Answered } from "../routing/ask_shard.ts";
+import type { Answered, ShardRequest } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import { groupFields } from "./group_scope.ts";
 import type { GroupFields, GroupScope } from "./group_scope.ts";
 
 /** A request about one shard of a group. */
-export interface GroupRequest<T extends Message["type"]> {
+export interface GroupRequest<T extends Message["type"]> extends Pick<ShardRequest<T>, "check"> {
   /** Operation name for errors and hooks. */
   readonly operation: string;
   /** Feature that the broker must support. */
@@ -35,6 +35,7 @@ export async function askGroup<T extends Message["type"]>(
     operation,
     feature,
     effect,
+    check: (negotiated) => request.check?.(negotiated),
     answers: [request.answer],
     message: ({ request_id }) => request.message(groupFields(scope, shard), request_id),
   }, options);

@@ -28,6 +28,21 @@ test("an older broker gets no poll of a member that needs order or filters", asy
   assertEquals(polls, 1);
 });
 
+test("a broker that would ignore the order by shard is not asked for it", async () => {
+  let joins = 0;
+  await using broker = await ScriptedBroker.start(
+    on(["deno.group_join"], (stream, { request_id }) => {
+      joins++;
+      stream.send({ type: "cache_ok", request_id });
+    }),
+  );
+  await using client = await connectTo(broker);
+  const group = client.group("orders", "views", { ordered: "shard" });
+  await assertRejects(() => group.poll(), UnsupportedError, "deno_0_8");
+  await assertRejects(() => group.consumeBatch(() => {}).done, UnsupportedError, "0.8.0");
+  assertEquals(joins, 0);
+});
+
 Deno.test("the back-off of an ordered group has a lower default limit", () => {
   const retries = [{}, { baseMs: 60_000 }, { maxMs: 90_000 }];
   const limits = retries.map((retry) => resolveWorker({ retry }).orderedRetry?.maxMs);

@@ -5,6 +5,8 @@
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
 import type {
+  BatchRecord,
+  ConsumeBatchOptions,
   GroupWorker,
   GroupWorkerOptions,
   HandlerContext,
@@ -18,10 +20,11 @@ import type {
  */
 export interface StreamGroupOptions {
   /**
-   * Delivers the records of one subject one at a time and in order, and likewise a shard's records
-   * without a subject. A failing record is retried without end, unless attempts are limited.
+   * With `"shard"`, delivers a shard's records one at a time and in order. With `true`, does so
+   * for each subject, and for a shard's records without a subject; such a member may also join a
+   * group that has `"shard"`. A failing record is retried without end, unless attempts are limited.
    */
-  readonly ordered?: boolean | undefined;
+  readonly ordered?: boolean | "shard" | undefined;
   /** Subject filters, such as `orders.eu.>`. The group receives only the records that match one. */
   readonly subjects?: readonly string[] | undefined;
   /** One shard, or `all` (the default). */
@@ -72,13 +75,13 @@ export interface GroupShard {
   readonly owed: number;
   /** Dead-lettered records. */
   readonly deadLetters: number;
-  /** Set by `describe` if failed records hold back subjects of an ordered group: how many do. */
+  /** Set by `describe` if failed or slow records hold back an ordered group: how many do. */
   readonly blocked?: number;
   /** Up to ten of those records, most attempts first. */
   readonly blocking?: readonly BlockingRecord[];
 }
 
-/** A failed record of an ordered group. The later records of its subject wait for it. */
+/** A failed or slow record of an ordered group. Later records of its subject or shard wait. */
 export interface BlockingRecord extends RecordReference {
   /** Deliveries so far. */
   readonly attempts: number;
@@ -86,6 +89,8 @@ export interface BlockingRecord extends RecordReference {
   readonly subject?: string;
   /** The start of its latest error, if the shard's leader has seen one. */
   readonly error?: string;
+  /** For how many milliseconds a member has held the record, if for 30 seconds or more. */
+  readonly heldMs?: number;
 }
 
 /** One shard of one of a stream's groups. */
@@ -108,6 +113,8 @@ export interface GroupDescription {
   readonly shards: readonly GroupShard[];
   /** Set if the group is ordered. */
   readonly ordered?: true;
+  /** Set if the group has `ordered: "shard"`. */
+  readonly wholeShard?: true;
   /** The group's subject filters; absent in an unfiltered group. */
   readonly subjects?: readonly string[];
 }
@@ -187,6 +194,29 @@ export interface GroupHandle {
   consume(
     handler: (claim: Claim, context: HandlerContext) => HandlerResult | Promise<HandlerResult>,
     options?: GroupWorkerOptions,
+  ): GroupWorker;
+}
+
+/** A `GroupHandle` that can also consume batches. Every group of a client is one. */
+export interface BatchGroupHandle extends GroupHandle {
+  /**
+   * Like `consume`, but passes many records to one call, sorted by shard and offset. Returning acks
+   * them all, and throwing fails them all. If the handler returns an array with one item for each
+   * record, an `Error` in it fails that record, or in an ordered group the whole batch.
+   *
+   * @example
+   * ```ts
+   * import type { FelixClient } from "@felix/client";
+   *
+   * async function copy(client: FelixClient, insert: (rows: unknown[]) => Promise<void>) {
+   *   const group = client.group("orders", "warehouse", { ordered: "shard" });
+   *   await group.consumeBatch((records) => insert(records.map((record) => record.json()))).done;
+   * }
+   * ```
+   */
+  consumeBatch(
+    handler: (records: BatchRecord[], context: HandlerContext) => unknown,
+    options?: ConsumeBatchOptions,
   ): GroupWorker;
 }
 

@@ -88,7 +88,7 @@ export const GROUP = {
   shards: true,
   consumer: true,
   assumedVisibilityMs: true,
-  ordered: "boolean",
+  ordered: true,
   subjects: true,
 } as const;
 export const CLAIM = { ...CALL, max: true, waitMs: true, visibilityMs: true } as const;
@@ -115,6 +115,7 @@ export const CONSUME = {
   signal: true,
   drainMs: true,
 } as const;
+export const CONSUME_BATCH = { ...CONSUME, size: true, lingerMs: true } as const;
 export const ACK = { ...CALL, result: true } as const;
 export const KEYS = { ...MIRROR, after: true, limit: true } as const;
 export const TYPED_HANDLE = { ...HANDLE, schema: true, codec: true } as const;

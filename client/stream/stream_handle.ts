@@ -2,7 +2,12 @@
 // the first operation.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
-import type { GroupHandle, StreamGroupOptions, StreamGroupShard } from "../groups/group_types.ts";
+import type {
+  BatchGroupHandle,
+  GroupHandle,
+  StreamGroupOptions,
+  StreamGroupShard,
+} from "../groups/group_types.ts";
 import { listGroups } from "../groups/list_groups.ts";
 import { publishDelayed } from "../jobs/delayed_publish.ts";
 import type { Jobs } from "../jobs/jobs.ts";
@@ -137,7 +142,9 @@ export interface StreamHandle {
   /** Subscribes with per-shard status items and resumable positions (`resume`, `checkpoint`). */
   subscribeSharded(options?: ShardedSubscribeOptions): Promise<ShardedSubscription>;
   /** Returns a handle for a consumer group, which reads the stream as a queue. */
-  group(name: string, options?: StreamGroupOptions): GroupHandle;
+  group<Handle = BatchGroupHandle>(name: string, options?: StreamGroupOptions): NoInfer<Handle>;
+  /** The signature that another implementation needs, whose groups may lack `consumeBatch`. */
+  group<_Handle = BatchGroupHandle>(name: string, options?: StreamGroupOptions): GroupHandle;
   /**
    * Lists the consumer groups with their progress per shard, sorted by name and shard. Groups that
    * the token may not consume from are omitted.

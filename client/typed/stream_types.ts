@@ -4,6 +4,8 @@
 import type { Claim, DeadLetter } from "../groups/claim_types.ts";
 import type { GroupHandle, PollOptions, StreamGroupOptions } from "../groups/group_types.ts";
 import type {
+  BatchRecord,
+  ConsumeBatchOptions,
   GroupWorker,
   GroupWorkerOptions,
   HandlerContext,
@@ -136,5 +138,10 @@ export interface TypedGroup<Data>
       context: HandlerContext,
     ) => HandlerResult | Promise<HandlerResult>,
     options?: GroupWorkerOptions,
+  ): GroupWorker;
+  /** Runs `handler` for many records at a time. Reading the `data` of an invalid record throws. */
+  consumeBatch(
+    handler: (records: WithData<BatchRecord, Data>[], context: HandlerContext) => unknown,
+    options?: ConsumeBatchOptions,
   ): GroupWorker;
 }

@@ -1,7 +1,8 @@
 // A stream's handle with typed values, as a layer over the plain one (spec/client.md §21). Rule:
 // an invalid record is delivered like any other, and only its `data` throws.
 
-import type { GroupHandle } from "../groups/group_types.ts";
+import type { BatchGroupHandle } from "../groups/group_types.ts";
+import { checkHandler } from "../groups/worker/worker_options.ts";
 import { refuse } from "../jobs/job_content.ts";
 import type { Batcher } from "../publish/batcher.ts";
 import type { IdempotentProducer } from "../publish/producer_types.ts";
@@ -167,19 +168,23 @@ function typedSharded<Data>(
   );
 }
 
-function typedGroup<Data>(group: GroupHandle, decode: Decode<Data>): types.TypedGroup<Data> {
+function typedGroup<Data>(group: BatchGroupHandle, decode: Decode<Data>): types.TypedGroup<Data> {
   return overlay(
     group,
     {
       poll: async (options) => await Promise.all((await group.poll(options)).map(decode)),
       readDeadLetters: (options) => mapped(group.readDeadLetters(options), decode),
       consume(handler, options) {
-        refuse(
-          typeof handler === "function" ? null : "the handler must be a function",
-          "group.consume",
-        );
+        checkHandler(handler, "group.consume");
         return group.consume(
           async (claim, context) => handler(await decode(claim), context),
+          options,
+        );
+      },
+      consumeBatch(handler, options) {
+        checkHandler(handler, "group.consumeBatch");
+        return group.consumeBatch(
+          async (records, context) => handler(await Promise.all(records.map(decode)), context),
           options,
         );
       },

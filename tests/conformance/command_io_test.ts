@@ -103,6 +103,12 @@ async function groupSettings(felix: Felix): Promise<void> {
   await done(felix, "group dead-letters create events views 0:0");
   assertEquals(await done(felix, "group poll events views --max 9"), "0:1:1\tone\n");
   await fails(felix, 2, "group update events views");
+  for (const [flag, order] of [["--ordered-shard", "ordered by shard"], ["--ordered", "ordered"]]) {
+    assertEquals(
+      await done(felix, `group update events views ${flag}`),
+      `views is ${order}, and receives all records\n`,
+    );
+  }
   assertEquals(
     await done(felix, "group update events views --unordered --subject b --subject a.*"),
     "views is not ordered, and receives a.* b\n",

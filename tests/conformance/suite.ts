@@ -54,6 +54,7 @@ import "./locks_test.ts";
 import "./negotiation_test.ts";
 import "./one_way_test.ts";
 import "./ordered_groups_test.ts";
+import "./ordered_runs_test.ts";
 import "./permission_table_test.ts";
 import "./permissions_test.ts";
 import "./preauth_test.ts";

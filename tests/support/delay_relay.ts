@@ -22,11 +22,13 @@ export interface DelayRelay extends AsyncDisposable {
   counts(): { readonly bytes: number; readonly roundTrips: number };
   /** Sets the rate of each direction; `Infinity` removes the limit. */
   limit(bitsPerSecond: number): void;
+  /** Closes the present connections, and loses the bytes that are on their way. */
+  reset(): void;
 }
 
 /** Relays every connection to `targetPort` on loopback. */
 export async function delayRelay(targetPort: number, roundTripMs: number): Promise<DelayRelay> {
-  const forwards = new DisposableStack();
+  let forwards = new DisposableStack();
   const up = new Direction();
   const down = new Direction();
   const server = createServer((front) => {
@@ -42,6 +44,10 @@ export async function delayRelay(targetPort: number, roundTripMs: number): Promi
     counts: () => ({ bytes: up.bytes + down.bytes, roundTrips: Math.ceil(down.crossings / 2) }),
     limit(bitsPerSecond) {
       up.bytesPerMs = down.bytesPerMs = bitsPerSecond / 8000;
+    },
+    reset() {
+      forwards.dispose();
+      forwards = new DisposableStack();
     },
     async [Symbol.asyncDispose]() {
       forwards.dispose();

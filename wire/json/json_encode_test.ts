@@ -111,6 +111,7 @@ Deno.test("members with default values are written or omitted as the schema says
     textOf({ ...poll, consumer: "me", reclaim: true, visibility_ms: 5n }),
     `${start},"consumer":"me","reclaim":true,"visibility_ms":5}`,
   );
+  assertEquals(textOf({ ...poll, run: 3, lost_polls: [7n] }), `${start},"run":3,"lost_polls":[7]}`);
   assertEquals(
     textOf({ type: "extension", name: "n", body: null }),
     '{"type":"extension","name":"n"}',

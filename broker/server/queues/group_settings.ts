@@ -8,11 +8,13 @@ import type {
   GroupUpdateMessage,
 } from "@felix/wire";
 import { filtersProblem } from "@felix/wire/internal";
-import type { Group } from "../../core/mod.ts";
+import type { DeliveryChange, DeliverySettings, Group } from "../../core/mod.ts";
+import { featureRefusal } from "../record_forms.ts";
+import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { check, retainedGroup } from "./job_requests.ts";
 
-/** Maximum failed records in a description, and the bytes of each one's subject. */
+/** Maximum blocking records in a description, and the bytes of each one's subject. */
 const MAX_BLOCKING = 10;
 const MAX_SUBJECT_BYTES = 256;
 /** Maximum length of the settings that an error quotes. */
@@ -25,21 +27,28 @@ export function settingsBytes({ settings }: { readonly settings: GroupDelivery }
 }
 
 /** Answers `deno.group_join`. @throws {GroupRefused | StorageError} */
-export async function joinGroup(request: GroupJoinMessage, { groups }: JournalCall): Reply {
+export async function joinGroup(request: GroupJoinMessage, call: JournalCall): Reply {
+  const { groups } = call;
   const { settings, dry_run = false, request_id } = request;
   checkSettings(request);
-  const stored = await groups.configs.join(groups.group(request.group), settings, dry_run);
+  const refusal = orderRefusal(request.settings, call);
+  if (refusal !== null) return refusal;
+  const group = groups.group(request.group);
+  const stored = await groups.configs.join(group, changeOf(settings), dry_run);
   if (stored === null) return { type: "cache_ok", request_id };
-  const message = `the group ${request.group} exists with ${quoted(stored)}, but this member ` +
-    `asks for ${quoted(settings)}. Change the group with \`felix group update\`, which needs ` +
-    "group.manage, or use another group name";
+  const message = `the group ${request.group} exists with ${quoted(messageOf(stored))}, ` +
+    `but this member asks for ${quoted(settings)}. Change the group with ` +
+    "`felix group update`, which needs group.manage, or use another group name";
   return { code: "invalid_request", retry: "fatal", reason: "group_settings_differ", message };
 }
 
 /** Answers `deno.group_update`. @throws {GroupRefused | StorageError} */
-export async function updateGroup(request: GroupUpdateMessage, { groups }: JournalCall): Reply {
+export async function updateGroup(request: GroupUpdateMessage, call: JournalCall): Reply {
+  const { groups } = call;
   checkSettings(request);
-  await groups.configs.update(groups.group(request.group), request.settings);
+  const refusal = orderRefusal(request.settings, call);
+  if (refusal !== null) return refusal;
+  await groups.configs.update(groups.group(request.group), changeOf(request.settings));
   return { type: "cache_ok", request_id: request.request_id };
 }
 
@@ -47,27 +56,41 @@ export async function updateGroup(request: GroupUpdateMessage, { groups }: Journ
 export async function describeSettings(
   group: Group,
 ): Promise<Pick<GroupInfoMessage, "settings" | "blocked" | "blocking">> {
-  const settings = group.policy.delivery;
-  if (!settings.ordered && settings.subjects.length === 0) return {};
-  const failed = group.blockingRecords();
-  if (failed.length === 0) return { settings };
+  const settings = messageOf(group.policy.delivery);
+  if (!settings.ordered && !settings.subjects?.length) return {};
+  const records = group.blockingRecords();
+  if (records.length === 0) return { settings };
   const blocking: BlockingRecord[] = [];
-  for (const { offset, ...failure } of failed.slice(0, MAX_BLOCKING)) {
+  for (const { offset, heldMs, ...failure } of records.slice(0, MAX_BLOCKING)) {
     // An unreadable record may be the very one that an operator must find.
     const key = await group.subjectOf(offset).catch(() => null);
     const subject = key?.length ? { subject: decoder.decode(key.slice(0, MAX_SUBJECT_BYTES)) } : {};
-    blocking.push({ offset: BigInt(offset), ...failure, ...subject });
+    const held = heldMs === undefined ? {} : { held_ms: BigInt(heldMs) };
+    blocking.push({ offset: BigInt(offset), ...failure, ...subject, ...held });
   }
-  return { settings, blocked: failed.length, blocking };
+  return { settings, blocked: records.length, blocking };
 }
 
 function checkSettings(request: GroupJoinMessage | GroupUpdateMessage): void {
-  const { subjects = [] } = request.settings;
+  const { ordered, whole_shard, subjects = [] } = request.settings;
   retainedGroup(request);
+  check(whole_shard && !ordered ? "whole_shard needs ordered" : null);
   if (subjects.length > 0) check(filtersProblem(subjects));
 }
 
-function quoted({ ordered, subjects }: GroupDelivery): string {
-  const text = JSON.stringify({ ordered, subjects });
+function orderRefusal({ whole_shard }: GroupDelivery, { context }: JournalCall): Refusal | null {
+  return whole_shard ? featureRefusal(context, "deno_0_8") : null;
+}
+
+function changeOf({ ordered, subjects, whole_shard }: GroupDelivery): DeliveryChange {
+  return { ordered, subjects, wholeShard: whole_shard };
+}
+
+function messageOf({ ordered, subjects, wholeShard }: DeliverySettings): GroupDelivery {
+  return { ordered, subjects, ...wholeShard && { whole_shard: true } };
+}
+
+function quoted({ ordered, subjects, whole_shard }: GroupDelivery): string {
+  const text = JSON.stringify({ ordered: whole_shard ? "shard" : ordered, subjects });
   return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text;
 }

@@ -125,8 +125,16 @@ async function describe(call: Call): Promise<void> {
     const errors = blocking.flatMap(({ shard, offset, error }) =>
       error === undefined ? [] : `Last error of ${shard}:${offset}: ${visible(error)}\n`
     );
+    const slow = blocking.flatMap(({ shard, offset, heldMs }) =>
+      heldMs === undefined
+        ? []
+        : `A member has held ${shard}:${offset} for ${Math.floor(heldMs / 1000)} s\n`
+    );
+    const which = slow.length > 0 ? "Failed or slow" : "Failed";
+    const lanes = settings.wholeShard ? "shards" : "subjects";
     text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT"], rows)}\n${errors.join("")}` +
-      `Failed records hold back later ones in ${blocked} of its subjects. To skip one, run\n` +
+      slow.join("") +
+      `${which} records hold back later ones in ${blocked} of its ${lanes}. To skip one, run\n` +
       `felix group dead-letters create ${stream} ${name} ${rows[0]![0]}\n`;
   }
   const failed = blocked > 0 && { blocked, blocking };
@@ -134,9 +142,12 @@ async function describe(call: Call): Promise<void> {
 }
 
 /** Completes the sentence "The group is". */
-export function settingsText({ ordered, subjects }: Omit<GroupDescription, "shards">): string {
+export function settingsText(
+  { ordered, subjects, wholeShard }: Omit<GroupDescription, "shards">,
+): string {
   const records = subjects?.join(" ") ?? "all records";
-  return `${ordered ? "ordered" : "not ordered"}, and receives ${records}`;
+  const order = wholeShard ? "ordered by shard" : "ordered";
+  return `${ordered ? order : "not ordered"}, and receives ${records}`;
 }
 
 export const GROUP_STATE_COMMANDS: readonly Command[] = [

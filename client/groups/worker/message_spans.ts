@@ -19,6 +19,15 @@ export function startProcessSpan(scope: GroupScope, claim: Claim, more: Attribut
   }, (name) => claim.header(name));
 }
 
+/** Starts the span of a handler of `count` records, which has no single publisher. */
+export function startBatchSpan(scope: GroupScope, count: number): Span {
+  return startSpan(`process ${scope.route.name}`, "consumer", {
+    ...messagingAttributes(scope, "process", "process"),
+    "messaging.consumer.group.name": scope.group,
+    "messaging.batch.message_count": count,
+  }, () => undefined);
+}
+
 /** The attributes of every operation on the stream of `scope`. */
 export function messagingAttributes({ route }: GroupScope, name: string, type: string): Attributes {
   return {

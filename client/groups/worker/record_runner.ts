@@ -1,31 +1,35 @@
-// Runs the handler of `consume` in its record's trace, and reports its failures (spec/client.md
-// §11.2). `JobRunner` does the same for a queue.
+// Runs the handler of `consume` or `consumeBatch` with its timeout and in its trace, and reports
+// its failures (spec/client.md §11.2). `JobRunner` does the same for a queue.
 
 import type { ClientCore } from "../../connection/client_core.ts";
 import { TimeoutError } from "../../errors/classes.ts";
 import { startTimeout } from "../../internal/timeout.ts";
+import type { Span } from "../../runtime/tracing.ts";
 import type { Claim, HeldClaim } from "../claim_types.ts";
 import type { GroupScope } from "../group_scope.ts";
 import { FailureLog } from "./failure_log.ts";
-import { isTraced, startProcessSpan } from "./message_spans.ts";
-import type { WorkerJob } from "./worker_job.ts";
-import type { ClaimHandler, GroupWorkerOptions } from "./worker_types.ts";
+import { isTraced, startBatchSpan, startProcessSpan } from "./message_spans.ts";
+import type { BatchRecord, GroupWorkerOptions, HandlerContext } from "./worker_types.ts";
 import type { Settlement } from "./worker_verdict.ts";
 
 /** From this attempt on, a failure in an ordered group is reported as holding back its subject. */
 const BLOCKING_ATTEMPTS = 3;
 
+/** A handler of a record, or of a batch. */
+export type Handler<Input> = (input: Input, context: HandlerContext) => unknown;
+
 export class RecordRunner {
   readonly #core: ClientCore;
   readonly #scope: GroupScope;
-  readonly #handler: ClaimHandler;
+  readonly #operation: string;
+  readonly #timeoutMs: number | null;
   readonly #hasOnError: boolean;
   readonly #log: FailureLog;
 
   constructor(
     core: ClientCore,
     scope: GroupScope,
-    handler: ClaimHandler,
+    operation: string,
     { onError, timeoutMs }: GroupWorkerOptions,
   ) {
     this.#core = core;
@@ -33,28 +37,46 @@ export class RecordRunner {
     const isLimited = typeof timeoutMs === "number" && timeoutMs > 0;
     if (timeoutMs !== undefined && !isLimited) {
       core.hooks.optionNames.warnOnce(
-        "group.consume ignores a timeoutMs that is not a number above 0",
+        `${operation} ignores a timeoutMs that is not a number above 0`,
       );
     }
-    this.#handler = isLimited ? withTimeout(handler, timeoutMs) : handler;
+    this.#operation = operation;
+    this.#timeoutMs = isLimited ? timeoutMs : null;
     this.#hasOnError = onError !== undefined;
     this.#log = new FailureLog(core.hooks);
   }
 
-  /** Calls the handler, and returns what it returns. */
-  readonly run = (claim: Claim, job: WorkerJob): unknown => {
-    const handler = this.#handler;
-    // The getter creates the abort signal only on demand.
-    const context = {
-      get signal() {
-        return job.signal;
-      },
+  /** Wraps the handler of `consume`. */
+  forRecords(handler: Handler<Claim>): Handler<Claim> {
+    const limited = withTimeout(handler, this.#timeoutMs, this.#operation);
+    return (claim, job) => {
+      // The getter creates the abort signal only on demand.
+      const context = {
+        get signal() {
+          return job.signal;
+        },
+      };
+      const { settings } = this.#core;
+      if (!settings.tracing) return limited(claim, context);
+      const call = () => limited(claim, context);
+      if (!isTraced(settings)) return claim.traced(call);
+      const span = startProcessSpan(this.#scope, claim, {
+        "messaging.message.id": `${claim.shard}:${claim.offset}`,
+        "felix.record.attempt": claim.attempts,
+      });
+      return runInSpan(span, call);
     };
-    const { settings } = this.#core;
-    if (!settings.tracing) return handler(claim, context);
-    const call = () => handler(claim, context);
-    return isTraced(settings) ? this.#runInSpan(claim, call) : claim.traced(call);
-  };
+  }
+
+  /** Wraps the handler of `consumeBatch`. */
+  forBatches(handler: Handler<BatchRecord[]>): Handler<BatchRecord[]> {
+    const limited = withTimeout(handler, this.#timeoutMs, this.#operation);
+    return (records, context) => {
+      if (!isTraced(this.#core.settings)) return limited(records, context);
+      const span = startBatchSpan(this.#scope, records.length);
+      return runInSpan(span, () => limited(records, context));
+    };
+  }
 
   /** Reports that the handler has thrown, and how its record is settled. */
   readonly failed = (claim: HeldClaim, reason: string, { kind }: Settlement): void => {
@@ -73,32 +95,33 @@ export class RecordRunner {
       this.#log.blocks(what, attempts, reason, command);
     }
   };
+}
 
-  async #runInSpan(claim: Claim, call: () => unknown): Promise<unknown> {
-    const span = startProcessSpan(this.#scope, claim, {
-      "messaging.message.id": `${claim.shard}:${claim.offset}`,
-      "felix.record.attempt": claim.attempts,
-    });
-    try {
-      return await span.run(call);
-    } catch (error) {
-      span.fail(error);
-      throw error;
-    } finally {
-      span.end();
-    }
+async function runInSpan(span: Span, call: () => unknown): Promise<unknown> {
+  try {
+    return await span.run(call);
+  } catch (error) {
+    span.fail(error);
+    throw error;
+  } finally {
+    span.end();
   }
 }
 
 /** Fails a call of `handler` after `timeoutMs`, without waiting for it to end. */
-function withTimeout(handler: ClaimHandler, timeoutMs: number): ClaimHandler {
-  return async (claim, context) => {
+function withTimeout<Input>(
+  handler: Handler<Input>,
+  timeoutMs: number | null,
+  operation: string,
+): Handler<Input> {
+  if (timeoutMs === null) return handler;
+  return async (input, context) => {
     const late = new AbortController();
     let reject: (error: unknown) => void;
     const timedOut = new Promise<never>((_, fail) => reject = fail);
     const stopTimer = startTimeout(() => {
       const message = `the handler timed out after ${timeoutMs} ms`;
-      const error = new TimeoutError(timeoutMs, { message, operation: "group.consume" });
+      const error = new TimeoutError(timeoutMs, { message, operation });
       reject(error);
       late.abort(error);
     }, timeoutMs);
@@ -109,7 +132,7 @@ function withTimeout(handler: ClaimHandler, timeoutMs: number): ClaimHandler {
       },
     };
     try {
-      return await Promise.race([handler(claim, own), timedOut]);
+      return await Promise.race([handler(input, own), timedOut]);
     } finally {
       stopTimer();
     }

@@ -30,7 +30,7 @@ export type JobState = "waiting" | "running" | "acking" | "returning" | "over";
 type ClaimState = "unconfirmed" | "confirmed" | "lapsing" | "refused";
 
 export class WorkerJob {
-  /** The newest claim on the record. */
+  /** The newest claim on the record. In a run, the record that is being handled. */
   claim: HeldClaim;
   /** When the record was received, on the monotonic clock. */
   readonly receivedMs: number;
@@ -124,6 +124,16 @@ export class WorkerJob {
     this.#extendAtMs = nowMs + Math.min(this.#lifeMs / 3, WORKER_START_MS);
     this.#claimState = "unconfirmed";
     this.#reason = undefined;
+  }
+
+  /** Continues with the next record of the claim's run, if there is one and the claim stands. */
+  advance(): boolean {
+    if (this.#state !== "running" || this.isRefused) return false;
+    const follower = this.claim.run?.advance();
+    if (follower === undefined) return false;
+    this.claim = follower;
+    this.#abort = undefined;
+    return true;
   }
 
   /** Marks the job as running; call it just before the handler starts. */

@@ -21,6 +21,10 @@ export interface WorkerSettings {
   readonly retry: ResolvedRetry;
   /** Replaces `retry` in an ordered group, where later records wait for the back-off too. */
   readonly orderedRetry?: ResolvedRetry;
+  /** Whether the handler takes the records of a run one by one. */
+  readonly takesRuns?: boolean | undefined;
+  /** Set if the handler takes a whole run at once: its maximum length. */
+  readonly batchSize?: number | undefined;
 }
 
 /** Validates a numeric option, or returns `fallback`. @throws {InvalidArgumentError} */
@@ -36,6 +40,12 @@ export function checkNumber(
   if (value >= least && value <= most && (!whole || Number.isSafeInteger(value))) return value;
   const range = most === Infinity ? `at least ${least}` : `${least} to ${most}`;
   throw new InvalidArgumentError({ message: `${name} must be ${range}, not ${value}`, operation });
+}
+
+/** @throws {InvalidArgumentError} `handler` is not a function */
+export function checkHandler(handler: unknown, operation: string): void {
+  if (typeof handler === "function") return;
+  throw new InvalidArgumentError({ message: "the handler must be a function", operation });
 }
 
 /** Checks settings. @throws {InvalidArgumentError} */

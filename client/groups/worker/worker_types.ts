@@ -1,6 +1,6 @@
 // A worker on a consumer group as the application sees it (spec/client.md §11.2).
 
-import type { Claim } from "../claim_types.ts";
+import type { Claim, ClaimControl } from "../claim_types.ts";
 
 /** How to settle a record. */
 export type Verdict = "ack" | "nack" | "deadLetter" | {
@@ -45,6 +45,7 @@ export interface GroupWorkerOptions {
   /**
    * Number of records to hold beyond those being handled, with no time limit. By default, the
    * worker holds as many as its handlers finish in 50 ms, up to 512, and for at most 200 ms each.
+   * With 0, `consume` also fetches the records of `ordered: "shard"` one by one.
    */
   readonly prefetch?: number;
   /**
@@ -75,6 +76,22 @@ export interface GroupWorkerOptions {
    */
   readonly drainMs?: number;
 }
+
+/** Settings of `consumeBatch`. */
+export interface ConsumeBatchOptions extends GroupWorkerOptions {
+  /** Maximum records in a batch, up to 1000; default 100. */
+  readonly size?: number;
+  /** Milliseconds that a batch waits to fill; default 20. */
+  readonly lingerMs?: number;
+  /** Maximum concurrent batches; default 1. */
+  readonly concurrency?: number;
+}
+
+/** A record in a batch. The outcome of the batch settles it. */
+export type BatchRecord = Omit<
+  Claim,
+  keyof ClaimControl | keyof AsyncDisposable | "deadline" | "settled"
+>;
 
 /** Counters of a worker. */
 export interface WorkerStats {

@@ -18,6 +18,8 @@ export interface OrderRules {
   readonly keyRate?: KeyRate | null;
   /** See `Lanes.isOrdered`. */
   readonly isOrdered?: boolean;
+  /** See `Lanes.isOneLane`. */
+  readonly isOneLane?: boolean;
   /** Whether parked and delayed jobs hold no slot of their key. */
   readonly countsOnlyRunning?: boolean;
 }
@@ -80,7 +82,7 @@ export class DeliveryOrder {
     const before = this.#rules;
     this.#rules = rules;
     const hasSameLanes = rules.perKey === before.perKey && rules.keyRate === before.keyRate &&
-      !rules.isOrdered === !before.isOrdered &&
+      !rules.isOrdered === !before.isOrdered && !rules.isOneLane === !before.isOneLane &&
       !rules.countsOnlyRunning === !before.countsOnlyRunning;
     if (hasSameLanes) return;
     this.#highWater = cursor;
@@ -93,6 +95,7 @@ export class DeliveryOrder {
     lanes.resumed = records.resumed;
     lanes.keyRate = rules.keyRate ?? null;
     lanes.isOrdered = rules.isOrdered ?? false;
+    lanes.isOneLane = rules.isOneLane ?? false;
     lanes.isScarce = records.isScarce;
     if (rules.countsOnlyRunning) lanes.isResting = records.isResting;
     for (const offset of records.held.keys()) lanes.held(offset);

@@ -96,7 +96,7 @@ export class GroupPolicy {
       last.needsKeys === needsKeys;
     if (isCurrent) return;
     this.#applied = { tracker, settings, delivery, isRanked, needsKeys };
-    const { ordered: isOrdered, subjects } = delivery;
+    const { ordered: isOrdered, wholeShard: isOneLane = false, subjects } = delivery;
     if (!hasSameFilter) {
       this.filter?.stop();
       this.filter = subjects.length === 0 ? null : new FilterScan(this.#on, tracker, subjects);
@@ -107,7 +107,8 @@ export class GroupPolicy {
     const perKey = (isOrdered ? 1 : settings.key_concurrency) ??
       (needsKeys || keyRate !== null ? NO_KEY_LIMIT : isRanked ? Infinity : null);
     const countsOnlyRunning = settings.key_slots === "running" && !isOrdered;
-    tracker.setRules({ attempts, concurrency, perKey, keyRate, isOrdered, countsOnlyRunning });
+    const order = { perKey, keyRate, isOrdered, isOneLane, countsOnlyRunning };
+    tracker.setRules({ attempts, concurrency, ...order });
     this.#ownRate = rate_max === undefined ? undefined : { max: rate_max, perMs: rate_per_ms! };
     this.#windowFor();
   }

@@ -4,7 +4,7 @@
 // Does no I/O; the caller passes in the time.
 
 import { invariant } from "../../core_error.ts";
-import type { Claim, Claimed, ClaimRequest, Delivery } from "../shared/claim.ts";
+import type { Claim, Claimed, ClaimRequest, Delivery, Holder } from "../shared/claim.ts";
 import { DeliveryOrder, type OrderRules } from "./delivery_order.ts";
 import type { Lanes } from "./priority_lanes.ts";
 import { HeldIndex } from "./held_index.ts";
@@ -220,10 +220,18 @@ export class GroupTracker {
     yield* this.#attempts;
   }
 
+  /** The claims in offset order. None may begin or end during the iteration. */
+  *claims(): Generator<[offset: number, claim: ClaimedJob]> {
+    for (const offset of this.busy.members(0)) {
+      const held = this.#held.get(offset)!;
+      if (held.state === "claimed") yield [offset, held];
+    }
+  }
+
   /** When the oldest current claim was made; `null`: there is none. */
   get oldestClaimMs(): number | null {
     let oldest: number | null = null;
-    for (const [, { sinceMs }] of this.#claims()) oldest = Math.min(sinceMs, oldest ?? Infinity);
+    for (const [, { sinceMs }] of this.claims()) oldest = Math.min(sinceMs, oldest ?? Infinity);
     return oldest;
   }
 
@@ -336,10 +344,11 @@ export class GroupTracker {
     return this.#reopened.runs().concat(this.#finished.gaps(Math.max(from, this.committed), to));
   }
 
-  /** Restores a claim that a previous leader journaled. */
+  /** Restores a claim that a previous leader journaled, or that `holder` has from a run. */
   restoreClaim(
     offset: number,
     claim: Pick<ClaimedJob, "attempts" | "phase" | "sinceMs" | "untilMs" | "token" | "wasLost">,
+    holder: Holder | null = null,
   ): void {
     const { attempts, phase, sinceMs, untilMs, token, wasLost } = claim;
     this.#become(offset, "restore", {
@@ -348,7 +357,7 @@ export class GroupTracker {
       phase,
       sinceMs,
       untilMs,
-      holder: null,
+      holder,
       reservedFor: null,
       token,
       wasLost,
@@ -775,7 +784,7 @@ export class GroupTracker {
   /** See `Group.renewPoll`. */
   renewPoll(worker: number, poll: bigint, forMs: number, nowMs: number): boolean {
     let isRenewed = false;
-    for (const [offset, held] of this.#claims()) {
+    for (const [offset, held] of this.claims()) {
       if (held.phase === "started") continue;
       const { holder, untilMs } = held;
       if (holder?.worker !== worker || holder.poll !== poll || untilMs === Infinity) continue;
@@ -989,7 +998,7 @@ export class GroupTracker {
     if (this.#reclaims.size > MAX_RECLAIMS) {
       this.#reclaims.delete(this.#reclaims.keys().next().value!);
     }
-    for (const [, held] of this.#claims()) {
+    for (const [, held] of this.claims()) {
       if (held.holder?.member !== member) continue;
       if (held.holder.connection >= connection) continue;
       if (held.reservedFor === null) this.#reserved++;
@@ -999,16 +1008,8 @@ export class GroupTracker {
 
   #reservedFor(connection: number): number[] {
     if (this.#reserved === 0) return [];
-    const reserved = this.#claims().filter(([, held]) => held.reservedFor === connection);
+    const reserved = this.claims().filter(([, held]) => held.reservedFor === connection);
     return reserved.map(([offset]) => offset).toArray();
-  }
-
-  /** The claims in offset order. None may begin or end during the iteration. */
-  *#claims(): Generator<[offset: number, claim: ClaimedJob]> {
-    for (const offset of this.busy.members(0)) {
-      const held = this.#held.get(offset)!;
-      if (held.state === "claimed") yield [offset, held];
-    }
   }
 }
 

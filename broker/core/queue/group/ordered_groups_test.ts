@@ -4,14 +4,21 @@
 import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import { recordBatchOf } from "../../stream/record_batch.ts";
-import { decodeDelivery, type DeliveryChange } from "../journal/delivery_settings.ts";
+import {
+  decodeDelivery,
+  type DeliveryChange,
+  encodeDelivery,
+} from "../journal/delivery_settings.ts";
 import { encodeJson, PREFIX } from "../journal/job_format.ts";
+import type { Delivery } from "../shared/claim.ts";
+import type { PollRequest } from "../shared/group_types.ts";
 import { GroupRefused } from "../shared/group_refused.ts";
 import { groupTest, GroupWorld, PLAIN_POLL, resultOf } from "../testing/group_fixture.ts";
 import { add, job } from "../testing/job_fixture.ts";
 
 const utf8 = new TextEncoder();
 const ORDERED = { ordered: true };
+const BY_SHARD = { ordered: true, wholeShard: true };
 
 function blockOf(subject: string): Uint8Array {
   if (subject === "") return new Uint8Array(0);
@@ -41,7 +48,7 @@ const STEPS = fc.array(
   fc.tuple(
     fc.constantFrom(
       ...["publish", "publish", "poll", "poll", "poll", "apply", "apply", "apply", "fail", "fail"],
-      ...["die", "wait", "tidy", "restart", "kill"],
+      ...["die", "wait", "tidy", "restart", "kill", "cut", "cut"],
     ),
     fc.array(fc.constantFrom("", "a.1", "a.2", "a.3", "b.1", "b.2"), { minLength: 1 }),
     fc.nat(99),
@@ -50,40 +57,79 @@ const STEPS = fc.array(
 );
 type Steps = typeof STEPS extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** Runs members that fail and die, and compares what they applied with the log. */
-async function compareViews(settings: DeliveryChange, steps: Steps): Promise<void> {
+/** A claim, and the offsets that were sent along with it. */
+interface Running extends Delivery {
+  readonly followers: number[];
+}
+
+/** Polls as a worker that takes up to `run` followers with each claim. */
+async function pollRuns(
+  world: GroupWorld,
+  run: number,
+  request: Partial<PollRequest> = {},
+): Promise<Running[]> {
+  const token = world.group().nextToken();
+  const worker = { id: 1, token, free: Infinity, isDurable: false };
+  const poll = { ...PLAIN_POLL, maxRecords: 9, worker, run, ...request };
+  const records = await world.group().poll(poll);
+  return records.filter(({ follows }) => follows === undefined).map(({ offset, attempts }) => ({
+    offset,
+    attempts,
+    token: poll.worker?.token,
+    followers: records.filter(({ follows }) => follows === offset).map((each) => each.offset),
+  }));
+}
+
+/**
+ * Runs members that fail and die, and compares what they applied with the log. Resolves to the
+ * number of followers that they applied.
+ */
+async function compareViews(
+  settings: DeliveryChange,
+  steps: Steps,
+  isByShard = settings.wholeShard,
+): Promise<number> {
   const world = await GroupWorld.open();
   await join(world, settings);
   const log: string[] = [];
+  const laneOf = (offset: number): string => isByShard ? "" : log[offset]!;
   const applied: number[] = [];
-  let running: { offset: number; attempts: number; token: number | undefined }[] = [];
-  const poll = async (maxRecords: number, isWorker: boolean): Promise<number> => {
-    const token = isWorker ? world.group().nextToken() : undefined;
-    const worker = token ? { id: 1, token, free: Infinity, isDurable: false } : undefined;
-    const records = await world.group().poll({ ...PLAIN_POLL, maxRecords, worker });
-    for (const { offset, attempts } of records) {
-      assert(running.every((other) => log[other.offset] !== log[offset]), "one at a time");
-      running.push({ offset, attempts, token });
+  let followed = 0;
+  let running: Running[] = [];
+  const poll = async (maxRecords: number, run: number | null): Promise<void> => {
+    const request = { maxRecords, ...run === null && { worker: undefined } };
+    for (const claim of await pollRuns(world, run ?? 0, request)) {
+      assert(
+        running.every(({ offset }) => laneOf(offset) !== laneOf(claim.offset)),
+        "one at a time",
+      );
+      running.push(claim);
     }
-    return records.length;
   };
-  const apply = async (at: number): Promise<void> => {
-    const [claim] = running.splice(at, 1);
-    applied.push(claim!.offset);
-    await world.group().ack(claim!);
+  /** Applies a whole run, as a batch does, or `count` followers. The next may take the claim. */
+  const apply = async (at: number, count = Infinity, passesClaim = false): Promise<void> => {
+    const claim = running.splice(at, 1)[0]!;
+    const rest = claim.followers.slice(0, count);
+    const next = passesClaim ? claim.followers[count] : undefined;
+    applied.push(claim.offset, ...rest);
+    followed += rest.length;
+    if (claim.followers.length === 0) await world.group().ack(claim);
+    else await world.group().ackRun(claim, { rest, next });
+    if (next !== undefined) running.push({ ...claim, offset: next, followers: [] });
   };
   for (const [action, subjects, number] of steps) {
     const at = number % running.length;
     if (action === "publish") {
       log.push(...subjects);
       await publish(world, subjects);
-    } else if (action === "poll") await poll(1 + number % 4, number % 3 === 0);
+    } else if (action === "poll") await poll(1 + number % 4, number % 3 === 0 ? null : number % 7);
     else if (action === "wait") await world.time.pass(number);
     else if (action === "tidy") await world.group().passOverOthers(1000);
     else if (action === "restart") await world.restart();
     else if (action === "kill") await world.kill();
     else if (running.length === 0) continue;
     else if (action === "apply") await apply(at);
+    else if (action === "cut") await apply(at, number % 3, number < 70);
     else if (action === "fail") await world.group().nack(running.splice(at, 1)[0]!, number);
     else {
       running = [];
@@ -92,25 +138,37 @@ async function compareViews(settings: DeliveryChange, steps: Steps): Promise<voi
     world.group().verify();
   }
   for (let round = 0; round < log.length + 3 && lagOf(world) > 0; round++) {
-    await poll(100, false);
+    await poll(100, null);
     while (running.length > 0) await apply(0);
     await world.time.pass(61_000);
   }
   const wanted = [...log.keys()].filter((at) => !settings.subjects || log[at]!.startsWith("a."));
-  const viewOf = (offsets: number[]) => Object.groupBy(offsets, (at) => log[at]!);
+  const viewOf = (offsets: number[]) => Object.groupBy(offsets, laneOf);
   assertEquals(viewOf(applied), viewOf(wanted));
   assertEquals([lagOf(world), world.group().deadLetters()], [0, []]);
   await world.close();
+  return followed;
 }
 
-Deno.test("the view of an ordered group equals one pass over the log", async () => {
-  const settings = fc.constantFrom(ORDERED, { ...ORDERED, subjects: ["a.*"] });
-  await fc.assert(fc.asyncProperty(settings, STEPS, compareViews), { numRuns: 60 });
-});
+for (const [name, order] of Object.entries({ subject: ORDERED, shard: BY_SHARD })) {
+  Deno.test(`the view of a group ordered by ${name} equals one pass over the log`, async () => {
+    const settings = fc.constantFrom(order, { ...order, subjects: ["a.*"] });
+    let followed = 0;
+    const property = fc.asyncProperty(settings, STEPS, async (settings, steps) => {
+      followed += await compareViews(settings, steps);
+    });
+    await fc.assert(property, { numRuns: 60 });
+    assert(followed > 0, "some records came in runs");
+  });
+}
 
-Deno.test("that comparison fails for a group that is not ordered", async () => {
-  const property = fc.asyncProperty(fc.constant({}), STEPS, compareViews);
-  assert((await fc.check(property, { endOnFailure: true })).failed);
+Deno.test("that comparison fails for a group with a weaker order", async () => {
+  for (const settings of [{}, ORDERED]) {
+    const property = fc.asyncProperty(STEPS, async (steps) => {
+      await compareViews(settings, steps, settings === ORDERED);
+    });
+    assert((await fc.check(property, { endOnFailure: true })).failed);
+  }
 });
 
 groupTest("a failing record holds back only its subject, without end", 0, async (world) => {
@@ -230,7 +288,7 @@ groupTest("the filters of a shard's groups are bounded", 0, async (world) => {
 groupTest("settings of a later version are not understood", 0, (world) => {
   const entry = { version: 1, ordered: true, subjects: [] };
   assertEquals(decodeDelivery(encodeJson(entry)), { ordered: true, subjects: [] });
-  const later = encodeJson({ ...entry, version: 2 });
+  const later = encodeJson({ ...entry, version: 3 });
   assertEquals(world.journal.jobs.replay(`${PREFIX.delivery}workers`, later, 0), false);
   return Promise.resolve();
 });
@@ -288,4 +346,141 @@ groupTest("a scan under replaced filters skips no record", 0, async (world) => {
   await world.groups.configs.update(world.group(), { subjects: ["b"] });
   replaced.resolve();
   assertEquals(await polled, "0#1 1#1");
+});
+
+groupTest("a member that asks for order may join a group ordered by shard", 0, async (world) => {
+  await join(world, BY_SHARD);
+  await publish(world, ["a", "b", "c"]);
+  await world.restart();
+  assertEquals([await join(world, ORDERED), await world.poll(9)], [null, "0#1"]);
+  await world.groups.configs.update(world.group(), { wholeShard: false });
+  assertEquals(await world.poll(9), "1#1 2#1");
+  assertEquals(await join(world, BY_SHARD), { ordered: true, subjects: [] });
+});
+
+Deno.test("only the order by shard needs version 2 of the settings", () => {
+  const settings = { ordered: true, subjects: [] };
+  assertEquals(encodeDelivery(settings), encodeJson({ version: 1, ...settings }));
+  assertEquals(
+    encodeDelivery({ ...settings, wholeShard: true }),
+    encodeJson({ version: 2, ...settings, whole_shard: true }),
+  );
+});
+
+groupTest("an ack finishes only the next records of its own lane", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, ["a", "b", "a", "b", "a", "a"]);
+  const [a, b] = await pollRuns(world, 9);
+  assertEquals([a!.followers, b!.followers, world.counters.claims], [[2, 4, 5], [3], 6]);
+  const far = { rest: [1024] };
+  assertEquals(await resultOf(() => world.group().ackRun(a!, far)), "invalid_request fatal");
+  assertEquals(await world.group().ackRun(a!, { rest: [2, 5], next: 4 }), 1);
+  assertEquals(await world.group().ackRun(b!, { rest: [], next: 4 }), 0);
+  assertEquals(await world.poll(9), "3#1 4#1");
+});
+
+groupTest("a run does not count once another member has had its lane", 3, async (world) => {
+  await join(world, BY_SHARD);
+  const [first] = await pollRuns(world, 9);
+  await world.time.pass(31_000);
+  const [second] = await pollRuns(world, 9);
+  const ack = () => world.group().ackRun(first!, { rest: [1, 2] });
+  assertEquals(await resultOf(ack), "stale_claim fatal");
+  await world.group().nack(second!, 100);
+  assertEquals([await ack(), await world.poll(9)], [0, "1#1"]);
+});
+
+groupTest("after a lost claim, a lane goes singly for 1,024 offsets", 1030, async (world) => {
+  await join(world, BY_SHARD);
+  assertEquals((await pollRuns(world, 5000))[0]!.followers.length, 1000);
+  await world.time.pass(31_000);
+  for (let offset = 0; offset < 1024; offset++) {
+    const [claim] = await pollRuns(world, 9);
+    assertEquals([claim!.offset, claim!.followers], [offset, []]);
+    await world.group().ack(claim!);
+  }
+  assertEquals((await pollRuns(world, 2))[0]!.followers, [1025, 1026]);
+});
+
+groupTest("retries, last attempts, limits and full responses have no run", 9, async (world) => {
+  await join(world, BY_SHARD);
+  const alone = async (request: Partial<PollRequest> = {}): Promise<void> => {
+    const [claim] = await pollRuns(world, 9, request);
+    assertEquals(claim!.followers, []);
+    await world.group().ack(claim!);
+  };
+  await world.group().nack((await pollRuns(world, 9))[0]!, 0);
+  await alone();
+  await alone({ maxAttempts: 1 });
+  await alone({ maxBytes: 1 });
+  await world.groups.configure("workers", { rate_max: 100, rate_per_ms: 1000 });
+  await alone();
+});
+
+groupTest("a run ends before a job with attempts of its own", 0, async (world) => {
+  await join(world, BY_SHARD);
+  await add(world, job("0"), job("1"), job("2", { attempts: 3 }), job("3"));
+  assertEquals((await pollRuns(world, 9))[0]!.followers, [1]);
+});
+
+groupTest("a record that is redriven during a run follows that run", 4, async (world) => {
+  await join(world, BY_SHARD);
+  await world.group().deadLetter((await pollRuns(world, 0))[0]!);
+  const [claim] = await pollRuns(world, 1);
+  await world.groups.actions.redrive(world.group(), 0);
+  assertEquals(await world.group().ackRun(claim!, { rest: [2] }), 1);
+  assertEquals(await world.poll(9), "0#1");
+});
+
+Deno.test("a torn write finishes a prefix of a run", async () => {
+  const prefixes = new Set<number>();
+  for (let kept = 0; kept < 6; kept++) {
+    const world = await GroupWorld.open();
+    await join(world, { ...ORDERED, subjects: ["a", "b"] });
+    // The lane of `a` is stored in the cursor and in two pages.
+    await publish(world, [...Array(1020).fill("other"), ..."ababababa"]);
+    const [claim] = await pollRuns(world, 9);
+    const write = world.journal.write.bind(world.journal);
+    let left = kept;
+    world.journal.write = (...entry) => left-- > 0 ? write(...entry) : Promise.resolve(0 as never);
+    await world.group().ackRun(claim!, { rest: [1022, 1024, 1026], next: 1028 });
+    await world.kill();
+    const again: number[] = [];
+    while (lagOf(world) > 0) {
+      await world.time.pass(61_000);
+      for (const each of await pollRuns(world, 0)) {
+        if (each.offset % 2 === 0) again.push(each.offset);
+        await world.group().ack(each);
+      }
+    }
+    assertEquals(again, [1020, 1022, 1024, 1026, 1028].slice(-again.length));
+    prefixes.add(5 - again.length);
+    await world.close();
+  }
+  assertEquals([...prefixes], [0, 1, 2, 4]);
+});
+
+groupTest("a record that is held for long blocks, although it never failed", 2, async (world) => {
+  await join(world, ORDERED);
+  await world.poll(1, { visibilityMs: 60_000 });
+  await world.time.pass(29_000);
+  assertEquals(world.group().blockingRecords(), []);
+  await world.time.pass(1000);
+  assertEquals(world.group().blockingRecords(), [{ offset: 0, attempts: 1, heldMs: 30_000 }]);
+  assertEquals(world.groups.readBlocked(), [{ group: "workers", subjects: 1, attempts: 1 }]);
+});
+
+groupTest("a lost poll gives back its claims, and takes no others", 1, async (world) => {
+  await join(world, ORDERED);
+  const poll = (poll: bigint) =>
+    pollRuns(world, 0, { waitMs: 1000, holder: { connection: 1, member: null, worker: 1, poll } });
+  await poll(1n);
+  const waiting = [poll(2n), poll(3n)];
+  await world.time.pass(1);
+  world.group().dropPolls(2, [1n]);
+  world.group().dropPolls(1, [7n]);
+  assertEquals(world.group().inFlight, 1);
+  world.group().dropPolls(1, [1n, 2n]);
+  const answers = await Promise.all(waiting);
+  assertEquals(answers.map((claims) => claims.map(({ attempts }) => attempts)), [[], [1]]);
 });
