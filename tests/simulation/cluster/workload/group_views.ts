@@ -1,7 +1,14 @@
 // Views that ordered and filtered groups build, with members that fail, crash and are replaced.
 // Rule: through all faults, each view equals one pass over the log (spec/semantics.md §8.13).
 
-import type { FelixClient, GroupWorker, StreamGroupOptions, StreamHandle } from "@felix/client";
+import type {
+  BatchRecord,
+  FelixClient,
+  GroupWorker,
+  HandlerContext,
+  StreamGroupOptions,
+  StreamHandle,
+} from "@felix/client";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
 import { poll, sleep } from "../../../support/poll.ts";
 import { SHARDS, type SimulatedCluster, VIEWED } from "../cluster.ts";
@@ -19,7 +26,8 @@ interface View {
   readonly options: StreamGroupOptions;
   /** The subjects that the group must receive. A record without one has the empty subject. */
   readonly wanted: RegExp;
-  /** The payloads that were applied, by shard and subject. */
+  readonly isBatched: boolean;
+  /** The payloads that were applied, by shard and lane. */
   readonly applied: Map<string, string[]>;
 }
 
@@ -28,8 +36,32 @@ interface Member {
   workers: GroupWorker[];
 }
 
-function viewOf(name: string, options: StreamGroupOptions, wanted: RegExp): View {
-  return { name, options, wanted, applied: new Map() };
+function viewOf(
+  name: string,
+  options: StreamGroupOptions,
+  wanted: RegExp,
+  isBatched = false,
+): View {
+  return { name, options, wanted, isBatched, applied: new Map() };
+}
+
+/** Names the records of a shard that `view` keeps in one order. */
+function laneOf({ options }: View, subject = ""): string {
+  return options.ordered === "shard" ? "" : subject;
+}
+
+/** Whether a view has applied the records `expected` of one lane as its group promises. */
+function isComplete({ options, isBatched }: View, actual: string[], expected: string[]): boolean {
+  if (!options.ordered) return new Set(actual).symmetricDifference(new Set(expected)).size === 0;
+  if (options.ordered === true && !isBatched) return `${actual}` === `${expected}`;
+  // A run may be repeated. The view then goes back, and from there on it skips nothing.
+  let next = 0;
+  for (const payload of actual) {
+    const at = expected.lastIndexOf(payload, next);
+    if (at < 0) return false;
+    next = at + 1;
+  }
+  return next === expected.length;
 }
 
 export class GroupViews {
@@ -41,6 +73,8 @@ export class GroupViews {
     viewOf("ordered", { ordered: true }, /^/),
     viewOf("both", { ordered: true, subjects: ["eu.>"] }, /^eu\./),
     viewOf("filtered", { subjects: ["*.*.paid", "us.1"] }, /paid$|^us\.1$/),
+    viewOf("shard", { ordered: "shard", subjects: ["*.*"] }, /^\w+\.\d$/),
+    viewOf("batches", { ordered: true }, /^/, true),
   ];
   readonly #members: Member[] = [];
   #processes = 0;
@@ -99,24 +133,23 @@ export class GroupViews {
   }
 
   async #compare(shard: number): Promise<null> {
-    const logged = new Map<string, string[]>();
+    const logged: { readonly subject: string; readonly payload: string }[] = [];
     for (let from = 0n;;) {
       const page = await this.#stream.read({ ...CALL, shard, from });
       for (const record of page.records) {
-        logged.getOrInsert(record.subject ?? "", []).push(record.text());
+        logged.push({ subject: record.subject ?? "", payload: record.text() });
       }
       if (page.next === from) break;
       from = page.next;
     }
-    for (const { name, options, wanted, applied } of this.#views) {
-      for (const [subject, payloads] of logged) {
-        const expected = wanted.test(subject) ? payloads : [];
-        const actual = applied.get(`${shard} ${subject}`) ?? [];
-        const isSame = options.ordered
-          ? `${actual}` === `${expected}`
-          : new Set(actual).symmetricDifference(new Set(expected)).size === 0;
-        if (isSame) continue;
-        this.problems.push(`the view ${name} has ${actual} for "${subject}", not ${expected}`);
+    for (const view of this.#views) {
+      const { name, wanted, applied } = view;
+      for (const [lane, records] of Map.groupBy(logged, ({ subject }) => laneOf(view, subject))) {
+        const expected = records.filter(({ subject }) => wanted.test(subject))
+          .map(({ payload }) => payload);
+        const actual = applied.get(`${shard} ${lane}`) ?? [];
+        if (isComplete(view, actual, expected)) continue;
+        this.problems.push(`the view ${name} has ${actual} for "${lane}", not ${expected}`);
       }
     }
     return null;
@@ -145,16 +178,27 @@ export class GroupViews {
   #consume(client: FelixClient, view: View, process: SimulatedProcess): GroupWorker {
     const { scheduler, scheduler: { random } } = this.#cluster;
     const limit = view.options.ordered ? {} : { maxAttempts: 1000 };
-    return client.stream(VIEWED).group(view.name, view.options).consume(async (event, context) => {
-      const payload = event.text();
+    const isStubborn = (event: BatchRecord): boolean =>
+      event.text().startsWith("stubborn") && event.attempts <= STUBBORN_FAILURES;
+    const apply = async (events: BatchRecord[], context: HandlerContext): Promise<void> => {
       await sleep(random.pick([0, 5, 100]));
-      const isStubborn = payload.startsWith("stubborn") && event.attempts <= STUBBORN_FAILURES;
-      if (isStubborn || random.chance(0.1)) throw new Error("the view's database is down");
+      const fails = events.some(isStubborn) || random.chance(0.1);
+      if (fails) throw new Error("the view's database is down");
       context.signal.throwIfAborted();
-      scheduler.trace(process.name, `${view.name} applies ${payload}`);
-      const applied = view.applied.getOrInsert(`${event.shard} ${event.subject ?? ""}`, []);
-      // A record may be repeated, but not after its successor.
-      if (applied.at(-1) !== payload) applied.push(payload);
-    }, { retry: { ...limit, baseMs: 100, maxMs: 400 }, onError() {} });
+      for (const event of events) {
+        const payload = event.text();
+        scheduler.trace(process.name, `${view.name} applies ${payload}`);
+        const applied = view.applied.getOrInsert(
+          `${event.shard} ${laneOf(view, event.subject)}`,
+          [],
+        );
+        // Any group may repeat its latest record.
+        if (applied.at(-1) !== payload) applied.push(payload);
+      }
+    };
+    const group = client.stream(VIEWED).group(view.name, view.options);
+    const options = { retry: { ...limit, baseMs: 100, maxMs: 400 }, onError() {} };
+    if (view.isBatched) return group.consumeBatch(apply, { ...options, size: 8 });
+    return group.consume((event, context) => apply([event], context), options);
   }
 }
