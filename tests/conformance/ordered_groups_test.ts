@@ -109,7 +109,7 @@ async function reports(client: FelixClient, lines: string[]): Promise<void> {
   const listed = (await stream.groups()).filter((each) => each.blocked !== undefined);
   assertEquals(listed.map((each) => [each.group, each.shard, each.blocked]), [[
     "ordered",
-    shard,
+    shard!,
     1,
   ]]);
   assert(attempts >= 6);
