@@ -7,7 +7,7 @@
 codec=(tests/conformance/{frames,wire_fuzz,wire_vectors}_test.ts)
 fixed_transport=(tests/conformance/{cipher_suites,development,readme_io,skipped_offsets_io}_test.ts)
 # The files of tests/interop that do not use the published client.
-third_party=(tests/interop/{bullmq,socket_io,{nats_subjects,redis_cache,schemathesis}_test.ts})
+third_party=(tests/interop/{bullmq,socket_io,{nats_{subjects,writes},redis_cache,schemathesis}_test.ts})
 # The folders with steps of their own. `slow` and `clusters` run the rest of the slow tier.
 own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simulation,support})
 # `crashes` runs these with every fault, so `scenarios` need not run their sample.

@@ -99,14 +99,14 @@ export type {
 } from "./config/options.ts";
 export type { Credentials, CredentialsSource } from "./token/credentials.ts";
 export type { ReconnectPolicy } from "./call/retry_policy.ts";
-export type { PublishOptions, PublishResult } from "./publish/publish_options.ts";
+export type { IfUnchanged, PublishOptions, PublishResult } from "./publish/publish_options.ts";
 export type {
   IdempotentProducer,
   ProducerOptions,
   ProducerPublishOptions,
 } from "./publish/producer_types.ts";
 export type { CommitOptions, CommitResult, StateOptions, StateValue } from "./publish/commit.ts";
-export type { PublishManyOptions } from "./publish/publish_many.ts";
+export type { PublishManyOptions, PublishManyRecord } from "./publish/publish_many.ts";
 export type {
   HeadersLike,
   KeyedRecord,

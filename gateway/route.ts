@@ -77,6 +77,11 @@ export const FLAG: z.ZodType<boolean> = z.preprocess(
 export const SUBJECTS: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string()).optional()
   .describe("Only records whose key matches one of these filters, such as `orders.*.paid`.");
 
+/** Like `SUBJECTS`, for the condition of a publish. */
+export const UNCHANGED_SUBJECTS: typeof SUBJECTS = SUBJECTS.describe(
+  "Writes all records to one shard, unless one of these filters has a match there after `since`.",
+);
+
 /** Schema of the names of a job's calls, a query parameter that may be repeated. */
 export const CALL_NAMES: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(
   z.string().min(1).max(128),
@@ -105,7 +110,7 @@ export function queryOf({ query }: Route, lists: Readonly<Record<string, string[
   const given: Record<string, unknown> = {};
   for (const name in lists) {
     const schema = (query as unknown as z.ZodObject).shape[name];
-    const isList = schema === SUBJECTS || schema === CALL_NAMES;
+    const isList = schema === SUBJECTS || schema === UNCHANGED_SUBJECTS || schema === CALL_NAMES;
     if (!isList && lists[name]!.length > 1) throw invalid(`query.${name}: given more than once`);
     given[name] = isList ? lists[name] : lists[name]![0];
   }

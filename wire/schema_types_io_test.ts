@@ -118,7 +118,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     objects++;
     assertMembers(name, shape.members.map(memberText));
   }
-  assertEquals(objects, 43);
+  assertEquals(objects, 47);
 });
 
 Deno.test("every message is in the Message union, and every interface has a schema", () => {

@@ -12,7 +12,7 @@ interface Generations {
   readonly latest: Epoch | undefined;
 }
 
-const RECREATED: Refusal = {
+export const RECREATED: Refusal = {
   code: "not_found",
   retry: "fatal",
   reason: "recreated",
@@ -64,6 +64,13 @@ export class LogIdentity {
   /** Whether this log and the log identified by `id` have the same record at `offset`. */
   shares(id: string, offset: bigint): boolean {
     return id === this.id || offset < (this.#commonEnd(id) ?? 0);
+  }
+
+  /** Why offset `next` of the log identified by `id` is no position in this log, or `null`. */
+  doubtAbout(id: string, next: bigint): "recreated" | "diverged" | null {
+    const end = this.#commonEnd(id);
+    if (end === null) return "recreated";
+    return next > end ? "diverged" : null;
   }
 
   /**

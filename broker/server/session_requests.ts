@@ -74,6 +74,7 @@ const HANDLERS: { readonly [Request in Message as Request["type"]]?: Handler<Req
   publish,
   publish_batch: publish,
   publish_idempotent: publish,
+  "deno.publish_checked": publish,
   publish_width(session, client, message) {
     session.publisherOf(client).declareShardCount(message);
     return null;

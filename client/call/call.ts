@@ -131,6 +131,11 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
     this.state = "waiting";
   }
 
+  /** The broker's answer proves that no attempt was applied, not even an unanswered one. */
+  noneApplied(): void {
+    this.inDoubt = 0;
+  }
+
   /** The attempt in flight ended with `error`; it stays in doubt unless that is a refusal. */
   attemptFailed(error: unknown): void {
     if (this.state !== "sent") return;

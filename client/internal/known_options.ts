@@ -20,6 +20,9 @@ export const PUBLISH = {
   delayMs: true,
   expectedOffset: true,
   logId: true,
+  id: true,
+  dedupeMs: true,
+  ifUnchanged: { subjects: true, since: true },
 } as const;
 export const COMMIT = { ...STATE, changes: true, expectedOffset: true, logId: true } as const;
 export const TRIM = { ...AT_SHARD, expectedOffset: true, logId: true, headers: true } as const;

@@ -2,7 +2,7 @@
 
 import { decodeMessage, decodePublishAck, FLAG_BINARY_PUBLISH_ACK } from "@felix/wire";
 import { FLAG_BINARY_PUBLISH_ACK_OFFSET } from "@felix/wire";
-import type { RefusedReason } from "@felix/wire";
+import type { PublishOkMessage, RefusedReason } from "@felix/wire";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
 import type { BrokerRefusal } from "../errors/broker_failure.ts";
 import { ProtocolError } from "../errors/classes.ts";
@@ -13,9 +13,10 @@ export interface PublishAnswer {
   readonly id: number;
   /** Offset of the publish's first record; `null` if not reported. */
   readonly offset: bigint | null;
+  readonly duplicates?: PublishOkMessage["duplicates"];
   /** Why the broker rejected the publish. */
   readonly refusal?: BrokerRefusal;
-  /** Why a producer's batch was refused; `refusal` holds the message. */
+  /** Why a producer's batch or a checked publish was refused; `refusal` holds the message. */
   readonly refused?: RefusedReason;
   /** The shard's leader, if the broker forwarded the batch to it. */
   readonly owner?: {
@@ -81,8 +82,10 @@ function readBinary(flags: number, payload: Uint8Array): PublishAnswer {
 function readJson(payload: Uint8Array, broker: string): PublishAnswer {
   const message = decodeMessage(payload);
   switch (message.type) {
-    case "publish_ok":
-      return { id: Number(message.request_id), offset: message.offset ?? null };
+    case "publish_ok": {
+      const { request_id, offset = null, duplicates } = message;
+      return { id: Number(request_id), offset, ...duplicates && { duplicates } };
+    }
     case "publish_error":
       return { id: Number(message.request_id), offset: null, refusal: refusalOf(message) };
     case "publish_refused": {

@@ -4,8 +4,8 @@ import type { BudgetWaiter } from "../internal/byte_budget.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Call, CallWork } from "../call/call.ts";
 import type { Effect } from "../call/retry_policy.ts";
-import { framePayloadBytes } from "./publish_frame.ts";
-import type { PublishOptions, PublishResult } from "./publish_options.ts";
+import { type FrameChecks, framePayloadBytes } from "./publish_frame.ts";
+import type { FrameResult, PublishOptions } from "./publish_options.ts";
 import type { LaneRecovery } from "./lane_recovery.ts";
 import type { RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
@@ -39,12 +39,12 @@ export interface CallLane {
 /** Per-stream state shared by publishes and their per-shard queues (lanes). */
 export type PublishScope = StreamScope<PublishCall, CallLane>;
 
-export type PublishCall = Call<PublishWork, PublishResult>;
+export type PublishCall = Call<PublishWork, FrameResult>;
 
 /** A frame's parameters other than its payloads. */
 export type PublishRequest =
   & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
-  & Partial<Pick<PublishWork, "staysTogether">>;
+  & Partial<Pick<PublishWork, "staysTogether" | "checks" | "isDeduplicated">>;
 
 /** The contents of one publish frame. */
 export class PublishWork implements CallWork, BudgetWaiter {
@@ -54,6 +54,9 @@ export class PublishWork implements CallWork, BudgetWaiter {
   blocks: RecordBlocks | null;
   /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
+  readonly checks: FrameChecks | undefined;
+  /** Whether its ids stay taken for longer than the call may be sent again. */
+  readonly isDeduplicated: boolean;
   /** Wire encoding of the ack mode; 0 means no ack. */
   readonly ack: 0 | 1 | 2;
   /** Frame size excluding the header. */
@@ -75,7 +78,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],
-    { operation, key, shard, blocks, ack, staysTogether }: PublishRequest,
+    { operation, key, shard, blocks, ack, staysTogether, checks, isDeduplicated }: PublishRequest,
     { delivery, retrySafe = true }: PublishOptions,
     admitted: (work: PublishWork) => void,
   ) {
@@ -85,8 +88,11 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.blocks = blocks;
     this.ack = ack;
     this.staysTogether = staysTogether;
+    this.checks = checks;
+    this.isDeduplicated = isDeduplicated ?? false;
     this.frameBytes = framePayloadBytes(this);
-    this.effect = delivery === "atLeastOnce" ? "repeatable" : "once";
+    const isResent = delivery === undefined ? isDeduplicated : delivery === "atLeastOnce";
+    this.effect = isResent ? "repeatable" : "once";
     this.retrySafe = retrySafe;
     this.#admitted = admitted;
   }

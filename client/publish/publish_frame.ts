@@ -1,8 +1,9 @@
 // Encodes a publish frame (spec/wire.md §5.1 to §5.3) directly into the stream's buffer. Its size
-// is computed first, to reserve budget. Only JSON can name a shard.
+// is computed first, to reserve budget. Only JSON can name a shard or ask for checks.
 
 import { encodeMessage, encodePublishScoped } from "@felix/wire";
-import type { ByteWriter } from "@felix/wire";
+import type { ByteWriter, PublishCheckedMessage } from "@felix/wire";
+import { DENO_FEATURE_CHECKED_PUBLISHES } from "@felix/wire/internal";
 import type { BrokerRefusal } from "../errors/broker_failure.ts";
 import { UnsupportedError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
@@ -14,11 +15,16 @@ import type { StreamScope } from "./stream_scope.ts";
 const JSON_AROUND_BYTES = 256;
 /** Maximum length of one byte of a name after JSON escaping. */
 const ESCAPE_BYTES = 6;
+/** Maximum size of one shard's position in a condition, besides its log id. */
+const POSITION_BYTES = 64;
 
 /** The `detail.reason` with which the client refuses to send a frame above `maxFrameBytes`. */
 export const FRAME_TOO_LARGE = "frame_too_large";
 
 type Scope = StreamScope<unknown, unknown>;
+
+/** The ids and condition of a publish, and its shard if the caller has named one. */
+export type FrameChecks = Pick<PublishCheckedMessage, "once" | "unchanged" | "shard">;
 
 export interface FrameContent {
   readonly scope: Scope;
@@ -27,15 +33,18 @@ export interface FrameContent {
   /** The shard of a batch without a key; 0 is the default and is not sent. */
   readonly shard: number;
   readonly ack: 0 | 1 | 2;
+  readonly checks?: FrameChecks | undefined;
   blocks: RecordBlocks | null;
 }
 
 /** Size of the frame's payload in bytes; for a JSON frame, an upper bound. */
 export function framePayloadBytes(content: FrameContent): number {
   let bytes = content.scope.bytes.length + 4;
-  if (content.shard !== 0) {
-    bytes = JSON_AROUND_BYTES + ESCAPE_BYTES * bytes;
-    for (const each of [...content.payloads, ...blocksMember(content.blocks).blocks ?? []]) {
+  if (content.shard !== 0 || content.checks !== undefined) {
+    const { checks, key, payloads } = content;
+    const blocks = checks ? content.blocks?.each : blocksMember(content.blocks).blocks;
+    bytes = JSON_AROUND_BYTES + ESCAPE_BYTES * bytes + (checks ? checksBytes(checks) : 0);
+    for (const each of [...payloads, ...blocks ?? [], ...key ? [key] : []]) {
       bytes += 3 + 4 * Math.ceil(each.length / 3);
     }
     return bytes;
@@ -47,9 +56,25 @@ export function framePayloadBytes(content: FrameContent): number {
   return content.blocks.each.reduce((sum, block) => sum + 4 + block.length, bytes + 4);
 }
 
+function checksBytes({ once, unchanged }: FrameChecks): number {
+  const logIds = unchanged?.since.map(({ log_id }) => log_id) ?? [];
+  return [...once?.ids ?? [], ...unchanged?.subjects ?? [], ...logIds].reduce(
+    (bytes, text) => bytes + 3 + ESCAPE_BYTES * text.length,
+    JSON_AROUND_BYTES + POSITION_BYTES * logIds.length,
+  );
+}
+
 /** The error if the broker lacks a feature that the frame needs; otherwise `null`. */
 export function unserved(content: FrameContent, channel: Channel): UnsupportedError | null {
-  const { shard, blocks, scope } = content;
+  const { shard, blocks, scope, checks } = content;
+  if (checks !== undefined) {
+    const { broker, negotiated } = channel;
+    if ((negotiated?.privateFeatures ?? 0) & DENO_FEATURE_CHECKED_PUBLISHES) return null;
+    const feature = checks.once ? "dedupeMs" : "ifUnchanged";
+    const message = `${broker} does not serve ${feature}: that needs Felix on Deno 0.8.0 or later`;
+    const { resource } = scope;
+    return new UnsupportedError({ message, operation: "publish", resource, broker, feature });
+  }
   const isPlain = blocks === null || blocks.isTraceOnly;
   if (shard === 0 && isPlain) return null;
   const feature = shard === 0 ? "recordHeaders" : isPlain ? "explicitShard" : "jsonHeaders";
@@ -87,7 +112,19 @@ export function shedTrace(content: FrameContent, { reason }: BrokerRefusal): boo
 
 /** Appends one whole frame. `requestId` is used only if the publish is acked. */
 export function appendPublish(channel: Channel, content: FrameContent, requestId: number): void {
-  const { scope, payloads, key, shard, ack } = content;
+  const { scope, payloads, key, shard, ack, checks } = content;
+  if (checks !== undefined) {
+    const blocks = blocksFor(content, channel);
+    return encodeMessage({
+      type: "deno.publish_checked",
+      ...namesOf(scope),
+      payloads,
+      ...blocks && { blocks },
+      ...key && { key },
+      ...checks,
+      request_id: BigInt(requestId),
+    }, channel.out);
+  }
   if (shard === 0) {
     const fields = { key, requestId, ack, blocks: blocksFor(content, channel) };
     return encodePublishScoped(channel.out, scope.bytes, payloads, fields);

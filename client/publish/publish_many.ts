@@ -2,26 +2,43 @@
 // the broker routes every record correctly even if the client's shard count is stale. Records that
 // exceed one frame go in parts, and what is written of a key is always a prefix of its records.
 
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { routingKey } from "../internal/bytes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { BytesLike } from "../types.ts";
 import { FRAME_TOO_LARGE } from "./publish_frame.ts";
 import { resultOfRecord } from "./publish_options.ts";
-import type { PublishOptions, PublishResult } from "./publish_options.ts";
+import type { FrameResult, PublishOptions, PublishResult } from "./publish_options.ts";
 import { hasFields, headerPairs } from "./record_blocks.ts";
-import type { KeyedRecord } from "./record_blocks.ts";
+import type { RecordFields } from "./record_blocks.ts";
 
 /** Settings of `publishMany`. */
-export type PublishManyOptions = Omit<PublishOptions, "key" | "shard" | "expectedOffset" | "logId">;
+export type PublishManyOptions = Omit<
+  PublishOptions,
+  "key" | "shard" | "expectedOffset" | "logId" | "id" | "ifUnchanged"
+>;
+
+/** A record of `publishMany`. Its `id` counts only with the option `dedupeMs`. */
+export type PublishManyRecord =
+  | BytesLike
+  | (RecordFields & {
+    readonly payload: BytesLike;
+    readonly key?: BytesLike;
+    readonly id?: unknown;
+  });
 
 /** Sends the records of all keys concurrently with `send`; returns one result per record. */
 export async function publishMany(
-  records: readonly KeyedRecord[],
+  records: readonly PublishManyRecord[],
   options: PublishManyOptions,
-  send: (records: readonly KeyedRecord[], options: PublishOptions) => Promise<PublishResult>,
+  send: (records: readonly PublishManyRecord[], options: PublishOptions) => Promise<FrameResult>,
 ): Promise<PromiseSettledResult<PublishResult>[]> {
   const operation = "publishMany";
+  if ((options as PublishOptions).ifUnchanged !== undefined) {
+    const message = "ifUnchanged checks one write to one shard: use publishBatch";
+    throw new InvalidArgumentError({ message, operation });
+  }
   const shared = { ...options, headers: headerPairs(options.headers, operation) };
   const frames = new Map<string | undefined, { key: Uint8Array | null; places: number[] }>();
   for (const [place, record] of records.entries()) {
@@ -38,9 +55,15 @@ export async function publishMany(
   /** Sends the records at `places`, in halves if they exceed a frame. Throws the first failure. */
   async function sendInOrder(places: readonly number[], keyed: PublishOptions): Promise<void> {
     try {
-      const result = await send(places.map((place) => resendable[place]!), keyed);
+      const batch = places.map((place) => resendable[place]!);
+      const { duplicates, ...result } = await send(batch, keyed);
+      let stored = 0;
       for (const [index, place] of places.entries()) {
-        results[place] = { status: "fulfilled", value: resultOfRecord(result, index) };
+        const offset = duplicates?.get(index);
+        const value = offset === undefined
+          ? resultOfRecord(result, stored++)
+          : { ...result, offset, count: 1, duplicate: true };
+        results[place] = { status: "fulfilled", value };
       }
     } catch (error) {
       if (places.length === 1 || !isFrameTooLarge(error)) throw error;
@@ -61,7 +84,7 @@ export async function publishMany(
 }
 
 /** Copies headers that are given as an iterator, which a second attempt would find used up. */
-function withReusableHeaders(record: KeyedRecord): KeyedRecord {
+function withReusableHeaders(record: PublishManyRecord): PublishManyRecord {
   if (!hasFields(record)) return record;
   const headers = record.headers as Partial<IterableIterator<[string, BytesLike]>> | undefined;
   if (typeof headers?.next !== "function") return record;

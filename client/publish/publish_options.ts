@@ -4,6 +4,7 @@
 import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
+import type { StreamCheckpoint } from "../subscribe/sharded_types.ts";
 import type { AckMode, CallOptions, Offset } from "../types.ts";
 import type { RecordFields } from "./record_blocks.ts";
 
@@ -16,7 +17,7 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
   readonly ack?: AckMode;
   /**
    * `report` (default) never resends a frame whose outcome is unknown. `atLeastOnce` resends it
-   * until it is acknowledged, and sets `mayBeDuplicated`.
+   * until it is acknowledged, and sets `mayBeDuplicated`. See `dedupeMs` for a publish with an id.
    */
   readonly delivery?: "report" | "atLeastOnce";
   /** Without a `key`: sends the call to a random shard instead of shard 0; default false. */
@@ -35,6 +36,38 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
    * only. The result has no offset, and a batch is not atomic.
    */
   readonly delayMs?: number;
+  /**
+   * With `dedupeMs`, names the record or the whole batch: a string of at most 128 characters, or a
+   * whole number. An id belongs to the shard and to the subject of the first record, so repeat the
+   * same `key` and `subject` with it. It never selects the shard.
+   */
+  readonly id?: unknown;
+  /**
+   * For this many milliseconds, another publish with the same `id` stores nothing, and returns the
+   * first offset with `duplicate`; durable streams only. If this is at least twice the call's
+   * timeout and `delivery` is not set, a publish whose response is lost is sent again. Excludes
+   * `spread`, `delayMs` and `expectedOffset`.
+   */
+  readonly dedupeMs?: number | undefined;
+  /**
+   * Write only if the record's shard has no later record with these subjects, else fail with
+   * `OffsetMismatchError`; durable streams only. Needs the permission to read the subjects. With
+   * several shards it needs `key` or `shard`, unless the only filter is the record's own subject. A
+   * duplicate `id` succeeds without this check.
+   */
+  readonly ifUnchanged?: IfUnchanged | undefined;
+}
+
+/** The condition that no record with certain subjects was published after they were read. */
+export interface IfUnchanged {
+  /** Subject filters, as in `read`. */
+  readonly subjects: readonly string[];
+  /**
+   * The `checkpoint` of a page that was read with `last`; the publish is refused without one. It
+   * fails with `OffsetMismatchError` if retention or a failover has removed records that the check
+   * needs, and with `NotFoundError` if the stream was recreated.
+   */
+  readonly since: StreamCheckpoint | undefined;
 }
 
 /** The result of a publish. */
@@ -53,6 +86,14 @@ export interface PublishResult {
   readonly attempts: number;
   /** True only if the publish was resent after an attempt with an unknown outcome. */
   readonly mayBeDuplicated: boolean;
+  /** Only with `dedupeMs`: whether an earlier publish or attempt has stored this id. */
+  readonly duplicate?: boolean;
+}
+
+/** The result of a frame, in which each record may have had an id of its own. */
+export interface FrameResult extends PublishResult {
+  /** The first offset of each duplicate, by index. The other records start at `offset`. */
+  readonly duplicates?: ReadonlyMap<number, Offset>;
 }
 
 /** Wire encoding of the ack modes (spec/wire.md §5.3); 0 = no ack prefix. */

@@ -55,6 +55,8 @@ export class PublishWriter implements ChannelUser {
   readonly #queue: Deque<PublishCall> = new Deque();
   readonly #pending = new NumberedQueue<PublishCall>();
   readonly #pump = (): void => this.#sendQueued();
+  /** Whether the broker refuses all further publishes to some shard on this stream. */
+  #isRetired = false;
   #unacked = { frames: 0, bytes: 0 };
   #unackedWriting = { frames: 0, bytes: 0 };
 
@@ -77,7 +79,7 @@ export class PublishWriter implements ChannelUser {
   }
 
   get usable(): boolean {
-    return this.#channel.usable && this.#link.open;
+    return this.#channel.usable && this.#link.open && !this.#isRetired;
   }
 
   /** Sends a call now, or queues it until there is capacity. */
@@ -106,11 +108,13 @@ export class PublishWriter implements ChannelUser {
   }
 
   /**
-   * Closes this stream if it is idle and its token was replaced. Waits until the broker has read
-   * everything, so that publishes on the next stream cannot overtake those with ack `none`.
+   * Closes this stream if it is idle, and is retired or its token was replaced. Waits until the
+   * broker has read everything, so that publishes on the next stream cannot overtake those with ack
+   * `none`.
    */
   async handOver(): Promise<void> {
-    if (this.#channel.isSuperseded && this.#link.open && this.#isIdle) await this.finish();
+    const isReplaced = this.#channel.isSuperseded || this.#isRetired;
+    if (isReplaced && this.#link.open && this.#isIdle) await this.finish();
   }
 
   get #isIdle(): boolean {
@@ -140,6 +144,10 @@ export class PublishWriter implements ChannelUser {
       });
     }
     this.#window.used--;
+    if (call.work.checks !== undefined) {
+      const code = answer.refusal?.code;
+      this.#isRetired ||= code === "not_leader" || code === "shard_unavailable";
+    }
     if (call.state === "sent") this.#host.answered(call, answer, this);
     call.work.lane!.released();
     if (answer.refusal !== undefined) this.#channel.noteError(answer.refusal.code);

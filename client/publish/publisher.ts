@@ -1,10 +1,14 @@
 // All publishes of one client. A call resolves its route (once per stream), waits for byte budget,
 // and passes through its shard's queue (lane) to a publish stream (writer). A frame whose outcome
-// is unknown is resent only with `atLeastOnce` (spec/client.md §5).
+// is unknown is resent only with `atLeastOnce` or an id (spec/client.md §5).
 
 import { ByteBudget } from "../internal/byte_budget.ts";
 import { clientClosed, errorFromRefusal } from "../errors/broker_failure.ts";
-import { InvalidArgumentError, ShardUnavailableError } from "../errors/classes.ts";
+import {
+  InvalidArgumentError,
+  OffsetMismatchError,
+  ShardUnavailableError,
+} from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -25,7 +29,7 @@ import type { PublishAnswer } from "./publish_answer.ts";
 import { FRAME_TOO_LARGE, shedTrace } from "./publish_frame.ts";
 import { PublishLane } from "./publish_lane.ts";
 import type { LaneHost } from "./publish_lane.ts";
-import type { PublishOptions, PublishResult } from "./publish_options.ts";
+import type { FrameResult, PublishOptions, PublishResult } from "./publish_options.ts";
 import type { PublishWriter, WriterHost } from "./publish_writer.ts";
 import { StreamScope } from "./stream_scope.ts";
 
@@ -96,7 +100,7 @@ export class Publisher implements LaneHost, WriterHost {
     payloads: readonly Uint8Array[],
     request: PublishRequest,
     options: PublishOptions,
-  ): Promise<PublishResult> {
+  ): Promise<FrameResult> {
     if (this.#core.closed) return Promise.reject(clientClosed(request.operation));
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
     const { settings, counters, clock } = this.#core;
@@ -161,7 +165,7 @@ export class Publisher implements LaneHost, WriterHost {
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void {
     const { broker } = writer;
     if (answer === null) return call.succeed(resultOf(call, null, broker, false));
-    const { refusal, owner } = answer;
+    const { refusal, refused, owner } = answer;
     const { counters } = this.#core;
     if (refusal !== undefined) {
       const { operation, resource, attempts } = call;
@@ -169,6 +173,12 @@ export class Publisher implements LaneHost, WriterHost {
       if (refusal.code === "stale_width") call.work.scope.route.forgetShardCount();
       const error = errorFromRefusal(refusal, context);
       call.attemptFailed(error);
+      if (typeof refused === "object" && "offset_mismatch" in refused) {
+        // Had an earlier attempt been stored, this one would be its duplicate.
+        if (call.work.isDeduplicated) call.noneApplied();
+        const init = { message: refusal.message, ...context, ...refused.offset_mismatch };
+        return this.#failed(call, new OffsetMismatchError(init));
+      }
       if (shedTrace(call.work, refusal)) return this.#later(call, null);
       if (refusal.reason === "tenant_quota") {
         const untilMs = monotonicMs() + Math.min(refusal.retryAfterMs ?? 0, MAX_HOLD_MS);
@@ -179,7 +189,8 @@ export class Publisher implements LaneHost, WriterHost {
     counters.publish.acked++;
     if (owner !== undefined) this.#forwarded(call, broker, owner);
     if (this.#probed.size > 0) this.#recovered(call);
-    call.succeed(resultOf(call, answer.offset, broker, owner !== undefined));
+    const result = resultOf(call, answer.offset, broker, owner !== undefined);
+    call.succeed(call.work.checks?.once ? withDuplicates(result, call.work, answer) : result);
   }
 
   reject(call: PublishCall, error: FelixError): void {
@@ -446,4 +457,15 @@ function resultOf(
   const { payloads: { length: count }, lane } = work;
   const shard = lane?.shard ?? null;
   return { offset, count, shard, broker, forwarded, attempts, mayBeDuplicated: inDoubt > 1 };
+}
+
+function withDuplicates(
+  plain: PublishResult,
+  { checks, isDeduplicated }: PublishWork,
+  answer: PublishAnswer,
+): FrameResult {
+  const duplicates = new Map(answer.duplicates?.map(({ index, offset }) => [index, offset]));
+  const result = { ...plain, mayBeDuplicated: plain.mayBeDuplicated && !isDeduplicated };
+  if (checks?.once?.ids.length !== 1) return { ...result, duplicate: false, duplicates };
+  return { ...result, offset: duplicates.get(0) ?? plain.offset, duplicate: duplicates.has(0) };
 }

@@ -60,8 +60,11 @@ test("a call with an option that the broker would ignore fails as unsupported", 
   await using broker = await answering([], 0);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
+  const since = { v: 1, stream: "orders", next: { 0: "0" }, logIds: { 0: "1" } } as const;
   const calls = [
     () => orders.publish("p", { shard: 1 }),
+    () => orders.publish("p", { id: "a", dedupeMs: 1000 }),
+    () => orders.publish("p", { ifUnchanged: { subjects: ["a"], since } }),
     () => orders.commit("p", { shard: 1 }),
     () => orders.trim(1n, { expectedOffset: 1n }),
     () => orders.subscribe({ end: 1n }),

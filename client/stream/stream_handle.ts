@@ -17,15 +17,16 @@ import type { BrokerSet } from "../connection/broker_set.ts";
 import { batcherWritable, RecordBatcher } from "../publish/batcher.ts";
 import type { Batcher, BatcherOptions, WritableRecord } from "../publish/batcher.ts";
 import { ACK_BYTE, checkPublishOptions } from "../publish/publish_options.ts";
-import type { PublishOptions, PublishResult } from "../publish/publish_options.ts";
+import type { FrameResult, PublishOptions, PublishResult } from "../publish/publish_options.ts";
+import { checksOf, routesCondition } from "../publish/publish_checks.ts";
 import { publishIf } from "../publish/publish_if.ts";
 import type { ConditionalPublish } from "../publish/publish_if.ts";
 import { commit, readState } from "../publish/commit.ts";
 import type { CommitOptions, CommitResult, StateOptions, StateValue } from "../publish/commit.ts";
 import { publishMany } from "../publish/publish_many.ts";
-import type { PublishManyOptions } from "../publish/publish_many.ts";
-import { blocksOf, payloadOf, routingKeyOf } from "../publish/record_blocks.ts";
-import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
+import type { PublishManyOptions, PublishManyRecord } from "../publish/publish_many.ts";
+import { blocksOf, hasFields, payloadOf, routingKeyOf } from "../publish/record_blocks.ts";
+import type { RecordLike } from "../publish/record_blocks.ts";
 import { trim } from "../publish/trim.ts";
 import type { TrimOptions, TrimResult } from "../publish/trim.ts";
 import { readPage, startOfNewest } from "./stream_page.ts";
@@ -99,9 +100,11 @@ export interface StreamHandle {
    * If the records of one key exceed `maxFrameBytes`, they are sent in parts, each after the
    * previous one has succeeded. The records after a failed part are not sent, and get its error.
    * Await the call before you publish records that must follow these.
+   *
+   * With `dedupeMs`, every record needs an `id`, and is skipped if that id is taken.
    */
   publishMany(
-    records: readonly KeyedRecord[],
+    records: readonly PublishManyRecord[],
     options?: PublishManyOptions,
   ): Promise<PromiseSettledResult<PublishResult>[]>;
   /**
@@ -223,11 +226,16 @@ export class FelixStream implements StreamHandle {
   }
 
   async publishMany(
-    records: readonly KeyedRecord[],
+    records: readonly PublishManyRecord[],
     options: PublishManyOptions = {},
   ): Promise<PromiseSettledResult<PublishResult>[]> {
     this.#parts.core.hooks.optionNames.isObject("publishMany", options);
-    return await publishMany(records, options, (batch, keyed) => this.publishBatch(batch, keyed));
+    return await publishMany(records, options, (batch, keyed) => {
+      if (keyed.dedupeMs === undefined) return this.publishBatch(batch, keyed);
+      this.#parts.core.hooks.optionNames.check("publishMany", keyed, known.PUBLISH);
+      const ids = batch.map((record) => hasFields(record) ? record.id : undefined);
+      return this.#send("publishMany", batch, keyed, keyed.ack ?? this.#ack ?? "perBatch", ids);
+    });
   }
 
   async commit(event: BytesLike, options: CommitOptions = {}): Promise<CommitResult> {
@@ -342,19 +350,38 @@ export class FelixStream implements StreamHandle {
     return new RecordBatcher(this.#parts.publisher, this.#scope, options);
   }
 
+  /** `ids` has an id for each record, in place of the option `id`. */
   #send(
     operation: string,
     records: readonly RecordLike[],
     options: PublishOptions,
     ack: AckMode,
-  ): Promise<PublishResult> {
+    ids?: readonly unknown[],
+  ): Promise<FrameResult> {
     checkPublishOptions(options, ack, operation);
     const key = routingKeyOf(records[0]!, options, operation) ??
       this.#spreadKey(options, operation);
     const shard = namedShard(options, operation);
     const payloads = records.map((record) => payloadOf(record, operation));
     const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);
-    const { expectedOffset, delayMs = 0 } = options;
+    const { expectedOffset, delayMs = 0, id, dedupeMs } = options;
+    if (id !== undefined && dedupeMs === undefined) {
+      this.#parts.core.hooks.optionNames.warnOnce(`${operation} ignores id without dedupeMs`);
+    }
+    if (dedupeMs !== undefined || options.ifUnchanged !== undefined) {
+      const call = { operation, stream: this.name, records, ack, ids: ids ?? [id] };
+      const checks = checksOf(call, options);
+      const timeoutMs = options.timeoutMs ?? this.#parts.core.settings.requestTimeoutMs;
+      return this.#parts.publisher.publish(this.#scope, payloads, {
+        operation,
+        key: routesCondition(records[0]!, options) ? key : null,
+        shard,
+        blocks,
+        ack: ACK_BYTE[ack],
+        checks,
+        isDeduplicated: (dedupeMs ?? 0) >= 2 * timeoutMs,
+      }, options);
+    }
     const isDue = Number.isFinite(delayMs) && delayMs <= 0;
     if (!isDue) {
       const delayed = { operation, payloads, blocks, to: key ?? shard };

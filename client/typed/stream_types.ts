@@ -49,9 +49,13 @@ export interface TypedStream<Data, Input = Data> extends
   publish(data: Input, options?: PublishOptions): Promise<PublishResult>;
   /** Publishes values to one shard, all or none. */
   publishBatch(values: readonly Input[], options?: PublishOptions): Promise<PublishResult>;
-  /** Publishes records with keys or subjects of their own. If one is invalid, none is sent. */
+  /** Publishes records with keys, subjects or ids of their own. If one is invalid, none is sent. */
   publishMany(
-    records: readonly (RecordFields & { readonly data: Input; readonly key?: BytesLike })[],
+    records: readonly (RecordFields & {
+      readonly data: Input;
+      readonly key?: BytesLike;
+      readonly id?: unknown;
+    })[],
     options?: PublishManyOptions,
   ): Promise<PromiseSettledResult<PublishResult>[]>;
   /** Commits an event together with state. The schema applies only to the event. */

@@ -1,6 +1,13 @@
 // Publishing and paged reads (spec/http.md §5).
 
-import type { FelixEvent, PublishResult, StoredRecord, StreamHandle } from "@felix/client";
+import type {
+  FelixEvent,
+  PublishManyOptions,
+  PublishOptions,
+  PublishResult,
+  StoredRecord,
+  StreamHandle,
+} from "@felix/client";
 import { blocksOf } from "@felix/client/internal";
 import { Buffer } from "node:buffer";
 import { z } from "zod";
@@ -17,14 +24,24 @@ import {
   ONE_CONTENT,
   payloadOf,
 } from "../content.ts";
-import { eventIdOf } from "../event_id.ts";
+import { checkpointOf, EVENT_ID, eventIdOf } from "../event_id.ts";
 import { describe, invalid, Problem, problemReply } from "../problem.ts";
 import { json, type Reply } from "../reply.ts";
-import { FLAG, integer, query, type Route, route, SUBJECTS, WHOLE } from "../route.ts";
+import {
+  FLAG,
+  integer,
+  query,
+  type Route,
+  route,
+  SUBJECTS,
+  UNCHANGED_SUBJECTS,
+  WHOLE,
+} from "../route.ts";
 
 const PATH = "/v1/streams/{stream}/records";
 const MAX_RECORDS = 1000;
 const MAX_RECORD_BYTES = 8 * 1024 * 1024;
+const MAX_ID_LENGTH = 128;
 const PAGE_BYTES = 1024 * 1024;
 const LOG_ID = z.string().regex(/^[\d.]{1,64}$/).optional();
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -47,12 +64,18 @@ const NEW_RECORD = z.strictObject({
   ),
   subject: z.string().optional().describe("A `key` that is checked to be a valid subject."),
   keyBase64: z.base64().min(1).optional().describe("`key` as bytes."),
+  id: z.string().min(1).max(MAX_ID_LENGTH).optional().describe(
+    "Needs `dedupeMs`. With `shard` or `ifUnchanged`, only the first record has one, for all.",
+  ),
   headers: HEADERS.optional(),
   headersBase64: BINARY_HEADERS.optional(),
 }).meta({ ...ONE_CONTENT, title: "NewRecord" });
 
-const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() })
-  .meta({ title: "PublishedRecord" });
+const PUBLISHED = z.object({
+  shard: z.int().nullable(),
+  offset: z.int().nullable(),
+  duplicate: z.boolean().optional().describe("With `dedupeMs`: whether the id was stored before."),
+}).meta({ title: "PublishedRecord" });
 
 export function recordOf(
   shard: number,
@@ -74,22 +97,38 @@ const publish = route({
     expectedOffset: integer(WHOLE.optional())
       .describe("Writes only if this is the next offset of `shard`, by default 0."),
     logId: LOG_ID.describe("Of the page that `expectedOffset` is from: 409 in another log."),
+    dedupeMs: integer(WHOLE.min(1).optional())
+      .describe("For this long, a record with the same `id` and subject is not stored again."),
+    ifUnchanged: UNCHANGED_SUBJECTS,
+    since: z.string().regex(new RegExp(`^${EVENT_ID.source}$`)).optional()
+      .describe("For `ifUnchanged`: the `position` of a page that was read with `last`."),
   }),
   body: z.union([NEW_RECORD, z.array(NEW_RECORD).min(1).max(MAX_RECORDS)]),
-  withoutKey: "add a job instead, or set expectedOffset",
+  withoutKey: "give the record an id and set dedupeMs, or set expectedOffset",
   responses: { 201: ["Committed", z.union([PUBLISHED, z.array(PUBLISHED)])] },
   async handle({ felix, params, query, body, currentRules }) {
-    const { shard, spread, expectedOffset, logId } = query;
+    const { shard, spread, expectedOffset, logId, dedupeMs, ifUnchanged, since } = query;
     if (logId !== undefined && expectedOffset === undefined) {
       throw invalid("logId needs expectedOffset");
     }
+    if ((ifUnchanged === undefined) !== (since === undefined)) {
+      throw invalid("give both ifUnchanged and since, or neither");
+    }
+    const isBatch = (shard ?? expectedOffset ?? ifUnchanged) !== undefined;
+    checkIds([body].flat(), dedupeMs, isBatch);
     const stream = felix.stream(params["stream"]!);
     const records = [body].flat().map((record) => {
       const key = keyIn(record);
       const headers = headersIn(record);
-      const { subject } = record;
+      const { subject, id } = record;
       if (subject !== undefined && key) throw invalid('give "subject" or "key", not both');
-      return { payload: payloadOf(record), subject, ...key && { key, recordKey: key }, headers };
+      return {
+        payload: payloadOf(record),
+        subject,
+        ...key && { key, recordKey: key },
+        headers,
+        id,
+      };
     });
     // Refuse the whole request if any record is too large. Otherwise a broker would reject only the
     // records that share that record's key, and store the rest.
@@ -98,7 +137,7 @@ const publish = route({
     }
     const reply = (places: readonly object[]) =>
       json(201, Array.isArray(body) ? places : places[0]);
-    if ((shard ?? expectedOffset) === undefined) {
+    if (!isBatch) {
       // Authorize all records first, because each key's records are sent separately.
       const rules = records.length > 1 ? await currentRules() : null;
       const { namespace = "default" } = query as { namespace?: string };
@@ -107,25 +146,63 @@ const publish = route({
       );
       const refusal = rules?.publishRefusal(namespace, params["stream"]!, keys);
       if (refusal) throw new Problem(403, "forbidden", refusal);
-      return await publishByKey(stream, records, spread, reply);
+      return await publishByKey(stream, records, { spread, dedupeMs }, reply);
     }
     const condition = expectedOffset === undefined
       ? {}
       : { expectedOffset: BigInt(expectedOffset), logId };
-    const first = await stream.publishBatch(records, { shard: shard ?? 0, spread, ...condition });
+    const { id, key } = records[0]!;
+    const target = ifUnchanged && since
+      ? await unchangedOptions(stream, ifUnchanged, since, shard, key)
+      : { shard: shard ?? 0 };
+    const options = { ...target, ...condition, spread, id, dedupeMs };
+    const first = await stream.publishBatch(records, options);
     return reply(records.map((_, at) => placeOf(first, at)));
   },
 });
 
+/** @throws {Problem} an id would be ignored, or is missing */
+function checkIds(
+  records: readonly z.infer<typeof NEW_RECORD>[],
+  dedupeMs: number | undefined,
+  isBatch: boolean,
+): void {
+  for (const [at, { id }] of records.entries()) {
+    if (dedupeMs === undefined) {
+      if (id !== undefined) throw invalid('"id" needs the parameter dedupeMs');
+    } else if (isBatch && at > 0) {
+      if (id !== undefined) throw invalid('the first "id" names the whole batch: give no other');
+    } else if (!id?.isWellFormed()) throw invalid(`dedupeMs needs an "id" in record ${at}`);
+  }
+}
+
+/** The condition and shard of a batch whose first record has `key`. @throws {Problem} */
+async function unchangedOptions(
+  stream: StreamHandle,
+  subjects: readonly string[],
+  position: string,
+  shard: number | undefined,
+  key: string | Uint8Array | undefined,
+): Promise<PublishOptions> {
+  const isOfNamedShard = shard !== undefined && /^\d+(-|$)/.test(position);
+  const shards = isOfNamedShard ? [shard] : [...Array((await stream.routing()).shards).keys()];
+  const ifUnchanged = { subjects, since: checkpointOf(position, stream.name, shards) };
+  if (shard !== undefined) return { ifUnchanged, shard };
+  // A record's key is also its subject, so it selects the shard of no other subject.
+  const isOwn = typeof key === "string" && !/[*>]/.test(key) &&
+    subjects.every((filter) => filter === key);
+  return isOwn ? { ifUnchanged, key } : { ifUnchanged };
+}
+
 async function publishByKey(
   stream: StreamHandle,
   records: Parameters<StreamHandle["publishMany"]>[0],
-  spread: boolean,
+  options: PublishManyOptions,
   reply: (places: readonly object[]) => Reply,
 ): Promise<Reply> {
   // Check every record's subject and headers first, because each key's records are sent separately.
   if (records.length > 1) blocksOf(records, {}, false, "publish");
-  const outcomes = await stream.publishMany(records, { spread });
+  const outcomes = await stream.publishMany(records, options);
   const results = outcomes.map((each) =>
     each.status === "fulfilled" ? placeOf(each.value, 0) : { error: describe(each.reason) }
   );
@@ -138,8 +215,8 @@ async function publishByKey(
   return problemReply(new Problem(504, "outcome_unknown", message), { results })!;
 }
 
-function placeOf({ shard, offset }: PublishResult, index: number): object {
-  return { shard, offset: offset === null ? null : offset + BigInt(index) };
+function placeOf({ shard, offset, duplicate }: PublishResult, index: number): object {
+  return { shard, offset: offset === null ? null : offset + BigInt(index), duplicate };
 }
 
 const read = route({
@@ -170,7 +247,9 @@ const read = route({
               "With `last`, whether all records fitted.",
           ),
         logId: z.string().optional().describe("Names the log that the offsets belong to."),
-        position: z.string().optional().describe("With `last`: `from` for the events that follow."),
+        position: z.string().optional().describe(
+          "With `last`: `from` for the events that follow, or `since` of a publish.",
+        ),
         warning: z.string().optional()
           .describe("Present if the stream has several shards, and only shard 0 was implied."),
       }).meta({ title: "RecordPage" }),

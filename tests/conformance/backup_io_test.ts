@@ -265,6 +265,21 @@ Deno.test("trimmed records leave the directory, and the others still restore", a
   assertEquals(await done(felix, "stream read spare"), "kept\n");
 });
 
+Deno.test("a restored stream has the ids of its backup, and no later ones", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  await using client = await connectTo(broker);
+  const isDuplicate = async (stream: string, id: string) =>
+    (await client.stream(stream).publish(id, { id, dedupeMs: 600_000 })).duplicate;
+  await isDuplicate("orders", "before");
+  await done(felix, `backup create ${folder.path}`);
+  await isDuplicate("orders", "after");
+  await done(felix, `backup restore ${folder.path} orders --as spare`);
+  assertEquals(await isDuplicate("spare", "before"), true);
+  assertEquals(await isDuplicate("spare", "after"), false);
+});
+
 Deno.test("a standalone broker gets every stream but the damaged one", async () => {
   await using folder = await temporaryFolder();
   const [old, next] = [await start(), await start()];

@@ -21,7 +21,9 @@ export const PERMISSIONS: readonly PermissionRow[] = [
   },
   {
     needs: ["stream.append"],
-    allows: { "publish": "publish publish_batch publish_idempotent publish_if" },
+    allows: {
+      "publish": "publish publish_batch publish_idempotent publish_if deno.publish_checked",
+    },
   },
   {
     needs: ["stream.publish"],

@@ -59,6 +59,7 @@ import "./permission_table_test.ts";
 import "./permissions_test.ts";
 import "./preauth_test.ts";
 import "./publish_answers_test.ts";
+import "./publish_checks_test.ts";
 import "./publish_if_test.ts";
 import "./publish_many_test.ts";
 import "./publish_test.ts";

@@ -299,3 +299,41 @@ Deno.test("a subject's newest records in all shards can be read, and followed", 
     assertMatch((await raw.until(/data: .*\n\n/)).match(/data: .*/)![0], /"four"/);
   }
 });
+
+Deno.test("records are published with ids and conditions over HTTP", async () => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  const post = (query: string, body: unknown) => api(`POST streams/wide/records?${query}`, body);
+  const rows = (...ids: string[]) => ids.map((id) => ({ id, text: id }));
+  await post("dedupeMs=60000", rows("a"));
+  assertEquals((await post("dedupeMs=60000", rows("b", "a"))).json, [
+    { shard: 0, offset: 1, duplicate: false },
+    { shard: 0, offset: 0, duplicate: true },
+  ]);
+
+  const since = async (query = "") =>
+    `since=${(await api(`GET streams/wide/records?last=1${query}`)).json.position}`;
+  const own = `ifUnchanged=a.1&${await since()}`;
+  const event = { key: "a.1", text: "" };
+  for (const duplicate of [false, true]) {
+    const { json } = await post(`${own}&dedupeMs=60000`, [{ ...event, id: "c" }, event]);
+    assertEquals(json[1].duplicate, duplicate);
+  }
+  assertEquals(codeOf(await post(own, event)), "409 offset_mismatch");
+  for (const page of ["", "&shard=1"]) {
+    const several = `ifUnchanged=b&ifUnchanged=a.*&shard=1&${await since(page)}`;
+    assertEquals((await post(several, event)).status, 201);
+    assertEquals(codeOf(await post(several, event)), "409 offset_mismatch");
+  }
+
+  const refused = [
+    await post("", rows("a")),
+    await post("dedupeMs=1", [...rows("d"), event]),
+    await post("dedupeMs=1&shard=0", rows("d", "e")),
+    await post("dedupeMs=1&spread=true", rows("d")),
+    await post("ifUnchanged=a.1", event),
+    await post(await since(), event),
+    await post(`ifUnchanged=a.*&${await since()}`, event),
+  ];
+  assertEquals(refused.map(({ status }) => status), Array(refused.length).fill(400));
+});

@@ -22,6 +22,7 @@ import type {
   ProducerInitMessage,
   ProducerInitOkMessage,
   PublishBatchMessage,
+  PublishCheckedMessage,
   PublishErrorMessage,
   PublishIdempotentMessage,
   PublishIfMessage,
@@ -212,6 +213,7 @@ export type Message =
   | PublishIdempotentMessage
   | PublishRefusedMessage
   | PublishIfMessage
+  | PublishCheckedMessage
   | SubscribeMessage
   | SubscribedMessage
   | SubscribeCursorErrorMessage

@@ -55,6 +55,8 @@ export interface PublishOkMessage extends WithRequestId {
   readonly type: "publish_ok";
   /** Log offset of the first published record. */
   readonly offset?: bigint;
+  /** For `deno.publish_checked`: the ids that were already taken. */
+  readonly duplicates?: readonly DuplicateId[];
 }
 
 /** Refuses a publish. */
@@ -129,4 +131,56 @@ export interface PublishIfMessage extends AboutStream, WithRequestId {
   readonly expected_offset: bigint;
   /** This implementation only: the log that `expected_offset` belongs to. */
   readonly log_id?: string;
+}
+
+/** The ids under which records are stored only once. */
+export interface PublishIds {
+  /** One id for the whole batch, or one for each record. */
+  readonly ids: readonly string[];
+  /** How long the ids stay taken. */
+  readonly dedupe_ms: bigint;
+}
+
+/** An id of a publish that was already taken. */
+export interface DuplicateId {
+  /** Its index in `ids`. */
+  readonly index: number;
+  /** The first offset that was stored with it. */
+  readonly offset: bigint;
+}
+
+/** How far a shard has been read. */
+export interface ReadPosition {
+  /** Shard number. */
+  readonly shard: number;
+  /** The first offset that was not read. */
+  readonly offset: bigint;
+  /** The log that the offset belongs to. */
+  readonly log_id: string;
+}
+
+/** The condition that a shard has no record with certain subjects after a position. */
+export interface UnchangedSubjects {
+  /** Subject filters. */
+  readonly subjects: readonly string[];
+  /** The position in the publish's shard. Those of other shards are ignored. */
+  readonly since: readonly ReadPosition[];
+}
+
+/** This implementation only: publishes with ids or a condition, in order with other publishes. */
+export interface PublishCheckedMessage extends AboutStream, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.publish_checked";
+  /** The records' bytes. */
+  readonly payloads: readonly Uint8Array[];
+  /** Each record's key and headers (§5.7). */
+  readonly blocks?: readonly Uint8Array[];
+  /** Routing key, which picks the shard. */
+  readonly key?: Uint8Array;
+  /** The shard to write to, instead of the one that `key` picks. */
+  readonly shard?: number;
+  /** Skip the records whose id is taken. */
+  readonly once?: PublishIds;
+  /** Write only if these subjects have no later record. */
+  readonly unchanged?: UnchangedSubjects;
 }

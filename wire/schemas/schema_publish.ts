@@ -3,7 +3,15 @@
 
 import { BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
-import { ACK, ERROR_DETAIL, REFUSED_REASON, ROUTING } from "../messages/value_shapes.ts";
+import {
+  ACK,
+  DUPLICATE_ID,
+  ERROR_DETAIL,
+  PUBLISH_IDS,
+  REFUSED_REASON,
+  ROUTING,
+  UNCHANGED_SUBJECTS,
+} from "../messages/value_shapes.ts";
 
 export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
   message(
@@ -37,7 +45,12 @@ export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
     required("shards", U32),
     optional("routing", ROUTING),
   ),
-  message("publish_ok", required("request_id", U64), optional("offset", U64)),
+  message(
+    "publish_ok",
+    required("request_id", U64),
+    optional("offset", U64),
+    optional("duplicates", list(DUPLICATE_ID)),
+  ),
   message(
     "publish_error",
     required("request_id", U64),
@@ -79,5 +92,18 @@ export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
     required("expected_offset", U64),
     required("request_id", U64),
     optional("log_id", TEXT),
+  ),
+  message(
+    "deno.publish_checked",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("stream", TEXT),
+    required("payloads", list(BYTES)),
+    optional("blocks", list(BYTES)),
+    optional("key", BYTES),
+    optional("shard", U32),
+    optional("once", PUBLISH_IDS),
+    optional("unchanged", UNCHANGED_SUBJECTS),
+    required("request_id", U64),
   ),
 ];

@@ -7,6 +7,7 @@ import type { BatchDone } from "./sequence_check.ts";
 import { invariant } from "../core_error.ts";
 import { publishOnce } from "./idempotent_publish.ts";
 import type { ProducerStamp } from "./idempotent_publish.ts";
+import { PublishChecks } from "./publish_checks.ts";
 import { RECORD_PREFIX_BYTES, recordBatchOf } from "../stream/record_batch.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
 import type { AppendDone } from "../stream/shard_log.ts";
@@ -22,12 +23,18 @@ export type LogCondition =
   | { readonly kind: "commit"; readonly expected: number | null }
   | { readonly kind: "trim"; readonly expected: number | null; readonly before: number };
 
-/** The condition of a publish: a producer's next sequence number, or an offset. */
-export type PublishCondition = ProducerStamp | LogCondition;
+/** The condition of a publish: a producer's next sequence number, an offset, or other checks. */
+export type PublishCondition = ProducerStamp | LogCondition | PublishChecks;
+
+/** Whether `condition` can be checked now. If not, the shard's `onCapacity` will be called. */
+export function mayCheck(shard: StreamShard, condition: PublishCondition): boolean {
+  return !(condition instanceof PublishChecks) || condition.catchUp(shard);
+}
 
 /**
- * Appends a non-empty batch if `condition` holds. Requires `mayAppend()`. Returns `null` if the
- * next append may start at once, otherwise a promise that resolves when it may, and never rejects.
+ * Appends a non-empty batch if `condition` holds. Requires `mayAppend()` and `mayCheck`. Returns
+ * `null` if the next append may start at once, otherwise a promise that resolves when it may, and
+ * never rejects.
  */
 export function publishUnder(
   shard: StreamShard,
@@ -36,6 +43,7 @@ export function publishUnder(
   done: BatchDone,
 ): Promise<void> | null {
   if ("producerId" in condition) return publishOnce(shard, batch, condition, done);
+  if (condition instanceof PublishChecks) return condition.publish(shard, batch, done);
   const { log } = shard;
   invariant(log !== null, "B12: a durable stream has a log");
   const { tail } = log;

@@ -1,7 +1,13 @@
 // The inputs and outputs of the publish pipeline: one job per publish, exactly one outcome per job
 // (B10), and the byte budget that the jobs of one connection share.
 
-import type { OffsetRefusal, SequenceRefusal, TrimRefusal } from "./sequence_check.ts";
+import type {
+  CheckRefusal,
+  OffsetRefusal,
+  SequenceRefusal,
+  TrimRefusal,
+  Written,
+} from "./sequence_check.ts";
 import type { CommitFailure } from "../committer.ts";
 import type { PublishCondition } from "./publish_condition.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
@@ -10,7 +16,7 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 /** The outcome of a publish (spec/semantics.md §3.1, §2.1). */
 export type PublishOutcome =
   /** The records were appended and passed to subscribers; `offset` is the first one's offset. */
-  | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
+  | Written
   /** Nothing was appended: capacity was unavailable, or the wait for it timed out. */
   | {
     readonly kind: "refused";
@@ -26,7 +32,8 @@ export type PublishOutcome =
   | { readonly kind: "refused"; readonly code: "stalled" | "moving" }
   /** Nothing was appended: an idempotent producer's sequence number was rejected. */
   | SequenceRefusal
-  /** Nothing was appended: the expected offset did not match, or the trim is not allowed. */
+  /** Nothing was appended: a condition did not hold, or the trim is not allowed. */
+  | CheckRefusal
   | OffsetRefusal
   | TrimRefusal
   /** A fire-and-forget publish was dropped for lack of capacity; nothing was appended. */

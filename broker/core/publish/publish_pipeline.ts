@@ -12,7 +12,7 @@ import type { Lane } from "./fair_queue.ts";
 import { ConnectionBudget } from "./publish_job.ts";
 import { type CommitFailure, CommitUnknownError } from "../committer.ts";
 import { SubscriberBackpressure } from "./subscriber_backpressure.ts";
-import { publishUnder } from "./publish_condition.ts";
+import { mayCheck, publishUnder } from "./publish_condition.ts";
 import type { PipelineSettings, PublishJob, PublishOutcome } from "./publish_job.ts";
 import { APPEND_FAILED, MOVING, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
 import { refused, SHED, STALLED, UNKNOWN } from "./publish_outcomes.ts";
@@ -244,11 +244,12 @@ export class PublishPipeline {
   }
 
   #runLane(lane: Lane<QueuedPublish>): void {
-    const { job: { shard, deadlineMs = Infinity }, isWithdrawn } = lane.jobs.front!;
+    const { job: { shard, deadlineMs = Infinity }, isWithdrawn, condition } = lane.jobs.front!;
     const refusal = isWithdrawn ? MOVING : refusalBy(shard);
     // A publish waits for stalled replicas only if its caller's deadline ends the wait.
     const isHeld = refusal === null
-      ? !shard.mayAppend() || this.#backpressure.holds(lane)
+      ? !shard.mayAppend() || this.#backpressure.holds(lane) ||
+        (condition !== null && !mayCheck(shard, condition))
       : refusal === STALLED && deadlineMs !== Infinity;
     if (isHeld) {
       this.#queue.park(lane);

@@ -3,6 +3,7 @@
 
 import type { CommitFailure } from "../committer.ts";
 import type { ShardLog } from "../stream/shard_log.ts";
+import type { Change } from "./change_search.ts";
 
 /** Why a batch of an idempotent producer was not appended. */
 export type SequenceRefusal =
@@ -38,9 +39,32 @@ export interface TrimRefusal {
   readonly reason: "hides_nothing" | "has_commits";
 }
 
+/** A publish with ids or unchanged subjects was refused. */
+export interface CheckRefusal {
+  readonly kind: "check_refused";
+  /** `interrupted`: the subjects have changed after an earlier attempt stored part of the batch. */
+  readonly reason: Change | "interrupted" | "id_memory";
+  readonly tail: number;
+}
+
+/** An id that was taken: its index among the ids of its publish, and the offset that has it. */
+export interface Duplicate {
+  readonly index: number;
+  readonly offset: number;
+}
+
+/** The batch was written, now or earlier. */
+export interface Written {
+  readonly kind: "written";
+  /** The offset of its first record, not counting the `duplicates`. */
+  readonly offset: number;
+  readonly durable: boolean;
+  readonly duplicates?: readonly Duplicate[] | undefined;
+}
+
 export type BatchVerdict =
-  /** The batch was written, now or earlier; `offset` is that of its first record. */
-  | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
+  | Written
+  | CheckRefusal
   | SequenceRefusal
   | OffsetRefusal
   | TrimRefusal;

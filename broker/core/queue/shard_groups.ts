@@ -188,7 +188,7 @@ export class ShardGroups {
 
   /** Names of the shard's job queues: all its groups once it is used for jobs, otherwise none. */
   queueNames(): string[] {
-    return this.#on.journal.jobs.checkpoint === null ? [] : [...this.names()];
+    return this.#on.journal.hasJobs ? [...this.names()] : [];
   }
 
   /** Returns the current job counts of each queue, for metrics. */

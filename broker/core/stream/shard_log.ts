@@ -235,6 +235,14 @@ export class ShardLog {
     return this.#isRolling || this.#appends.length >= MAX_FLUSHING;
   }
 
+  /** The batches that were appended but are not visible to readers yet. */
+  *pendingEnvelopes(): Generator<Envelope> {
+    for (let at = 0; at < this.#appends.length; at++) {
+      const content = this.#appends.at(at)?.content;
+      if (content instanceof Envelope) yield content;
+    }
+  }
+
   /** Blocks appends until `proceed`, so that a record without an event can be written. */
   pause(): void {
     this.#pauses++;

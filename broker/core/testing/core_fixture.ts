@@ -119,6 +119,8 @@ export class TestPublish implements PublishJob {
         return "shed";
       case "offset_refused":
         return `ends at ${outcome.tail}`;
+      case "check_refused":
+        return outcome.reason;
       case "trim_refused":
         return outcome.reason;
       case "sequence_refused":

@@ -99,6 +99,27 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
   }
 });
 
+Deno.test("forwarding: ids and conditions require their fleet feature", async () => {
+  await using all = await ledByB();
+  const publish = {
+    type: "deno.publish_checked",
+    ...SCOPE,
+    ...RECORD,
+    payloads: [""],
+    request_id: 1,
+  };
+  const once = { ids: ["a"], dedupe_ms: 1000 };
+  const unchanged = { subjects: ["a"], since: [{ shard: 0, offset: 0, log_id: "0" }] };
+  for (const broker of [all.a, all.b]) {
+    broker.map.features = new Set(["record_headers", "deno_jobs", "deno_job_records"]);
+    await using client = await clientOf(broker);
+    const stream = await client.stream();
+    for (const checks of [{ once }, { unchanged }]) {
+      assertEquals((await stream.ask({ ...publish, ...checks }))["code"], "feature_not_enabled");
+    }
+  }
+});
+
 Deno.test("forwarding: counter expiry and delete require their fleet feature", async () => {
   await using all = await ledByB();
   const { a, b } = all;

@@ -115,6 +115,7 @@ function answerTo(outcome: PublishOutcome): Served {
     case "sequence_refused":
       return refused("malformed", outcome.reason);
     case "offset_refused":
+    case "check_refused":
     case "trim_refused":
       return refused("malformed", outcome.kind);
   }

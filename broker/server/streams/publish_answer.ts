@@ -8,6 +8,7 @@ import {
   FLAG_BINARY_PUBLISH_ACK_OWNER,
 } from "@felix/wire";
 import type { ByteWriter, PublishAckOwner } from "@felix/wire";
+import type { Duplicate } from "../../core/mod.ts";
 import { offers } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import { ackError, publishErrorMessage } from "../refusal.ts";
@@ -25,6 +26,7 @@ export interface Answer {
   readonly isIdempotent: boolean;
   /** The broker that wrote the records, if the publish was forwarded. */
   readonly writtenBy?: PublishAckOwner | null;
+  readonly duplicates?: readonly Duplicate[] | undefined;
 }
 
 /** Appends the ack or refusal of a publish to `out`. */
@@ -38,7 +40,11 @@ export function encodeAnswer(answer: Answer, client: ClientInfo, out: ByteWriter
     if (answer.binary && owner && (client.flags & FLAG_BINARY_PUBLISH_ACK_OWNER) !== 0) {
       encodePublishAck(out, { requestId, ...offset, owner });
     } else if (answer.binary) encodePublishAck(out, { requestId, ...offset });
-    else encodeMessage({ type: "publish_ok", request_id: requestId, ...offset }, out);
+    else {
+      const taken = answer.duplicates?.map((each) => ({ ...each, offset: BigInt(each.offset) }));
+      const duplicates = taken?.length ? { duplicates: taken } : {};
+      encodeMessage({ type: "publish_ok", request_id: requestId, ...offset, ...duplicates }, out);
+    }
     return;
   }
   const { refused: reason, message } = refusal;

@@ -3,8 +3,11 @@
 
 import type { PublishAckOwner } from "@felix/wire";
 import type {
+  CheckRefusal,
   ConnectionBudget,
+  Duplicate,
   ProducerStamp,
+  PublishChecks,
   PublishJob,
   PublishOutcome,
   RecordBatch,
@@ -12,6 +15,7 @@ import type {
   StreamShard,
 } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
+import { RECREATED } from "../log_identity.ts";
 import { namesOf, notServed } from "../redirect.ts";
 import type { Answer } from "./publish_answer.ts";
 import { REFUSAL, streamNotFound } from "../refusal.ts";
@@ -34,8 +38,8 @@ export interface PublishHead {
   /** Whether the answer is a binary frame instead of JSON. */
   readonly binary: boolean;
   readonly acked: boolean;
-  /** The producer and sequence of an idempotent publish, otherwise `null`. */
-  readonly condition: ProducerStamp | null;
+  /** The producer and sequence of an idempotent publish, or the checks of a checked one. */
+  readonly condition: ProducerStamp | PublishChecks | null;
 }
 
 export class PublishRequest implements PublishJob, Answer {
@@ -43,12 +47,13 @@ export class PublishRequest implements PublishJob, Answer {
   offset = -1;
   settled = false;
   writtenBy: PublishAckOwner | null = null;
+  duplicates: readonly Duplicate[] | undefined;
   readonly tenant: string;
   readonly budget: ConnectionBudget;
   readonly requestId: bigint;
   readonly binary: boolean;
   readonly acked: boolean;
-  readonly condition: ProducerStamp | null;
+  readonly condition: ProducerStamp | PublishChecks | null;
 
   constructor(
     readonly owner: RequestOwner,
@@ -135,6 +140,8 @@ export function refusalOf(
       const message = `the shard ends at offset ${tail}; nothing was written`;
       return { code: "invalid_request", message, refused: { offset_mismatch: { tail } } };
     }
+    case "check_refused":
+      return checkRefusal(outcome);
     case "trim_refused":
       return {
         code: "stream_has_commits",
@@ -143,6 +150,27 @@ export function refusalOf(
     case "shed":
       return { code: "overloaded", message: "server overloaded" };
   }
+}
+
+const MISMATCH_BECAUSE = {
+  changed: "the subjects have a record after the checkpoint",
+  removed: "records after the checkpoint were removed, so the subjects may have changed",
+  diverged: "the shard has lost records that were read before the checkpoint",
+} as const;
+
+function checkRefusal({ reason, tail }: CheckRefusal): Refusal {
+  if (reason === "recreated") return RECREATED;
+  if (reason === "id_memory") {
+    const message = "too many ids are taken; shorten dedupeMs, or raise FELIX_JOB_MEMORY_BYTES";
+    return { code: "limit_exceeded", retry: "fatal", message, reason };
+  }
+  if (reason === "interrupted") {
+    const message = "a crash or failover kept only the first records of this batch, and its " +
+      "subjects may have changed since; read them again";
+    return { code: "invalid_request", message, reason: "batch_interrupted" };
+  }
+  const message = `${MISMATCH_BECAUSE[reason]}; nothing was written, read them again`;
+  return { code: "invalid_request", message, refused: { offset_mismatch: { tail: BigInt(tail) } } };
 }
 
 function sequenceRefusal(outcome: SequenceRefusal, stamp: ProducerStamp): Refusal {

@@ -12,12 +12,13 @@ import {
 } from "@felix/wire";
 import type {
   PublishBatchMessage,
+  PublishCheckedMessage,
   PublishFrame,
   PublishIdempotentMessage,
   PublishMessage,
   PublishWidthMessage,
 } from "@felix/wire";
-import { bodyBytes, recordBatchOf } from "../../core/mod.ts";
+import { bodyBytes, PublishChecks, recordBatchOf } from "../../core/mod.ts";
 import type { ConnectionBudget, PublishOutcome, RecordBatch, StreamShard } from "../../core/mod.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
 import type { BrokerContext } from "../context.ts";
@@ -27,6 +28,7 @@ import { offers } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
+import { checksRefusal, prepareChecks } from "./checked_publish.ts";
 import { encodeAnswer } from "./publish_answer.ts";
 import type { Answer } from "./publish_answer.ts";
 import { PublishOrder } from "./publish_order.ts";
@@ -72,6 +74,12 @@ const HELD_UP_BYTES = 512 * 1024;
 /** How often a throttled publish checks whether its connection has closed. */
 const THROTTLE_CHECK_MS = 250;
 
+const OUT_OF_TURN: Refusal = {
+  code: "shard_unavailable",
+  reason: "out_of_turn",
+  message: "this publish could overtake an earlier one; nothing was written, use a new stream",
+};
+
 /** The result of handling a publish frame. If it is a refusal, the caller must send it. */
 export type PublishVerdict =
   | "taken"
@@ -91,6 +99,13 @@ export class Publisher {
   readonly #quota: ClientQuota | null;
   /** Whether a publish is waiting for a rate quota. Its bytes are still in the read buffer. */
   #isThrottled = false;
+  /** Whether a checked publish is being prepared, which later publishes must not overtake. */
+  #isPreparing = false;
+  /**
+   * By stream, the shards for which a checked publish must be sent again. Later publishes to them
+   * are refused, because forwarding them would let them overtake it.
+   */
+  #outOfTurn: WeakMap<StreamShard["stream"], Set<number>> | null = null;
   #unanswered = 0;
   /** Bytes of publishes that await their outcome and count towards backpressure. */
   #pendingBytes = 0;
@@ -135,7 +150,7 @@ export class Publisher {
   get full(): boolean {
     const window = this.client.publishWindow || this.#context.settings.publishWindow || 256;
     return this.#waiting || this.#unanswered >= window || this.#heldUp ||
-      this.#forwards?.full === true || this.#isThrottled;
+      this.#forwards?.full === true || this.#isThrottled || this.#isPreparing;
   }
 
   get #heldUp(): boolean {
@@ -193,8 +208,16 @@ export class Publisher {
 
   /** Handles one JSON publish. Returns `end` after a refusal that ends the stream. */
   message(
-    message: PublishMessage | PublishBatchMessage | PublishIdempotentMessage,
+    message:
+      | PublishMessage
+      | PublishBatchMessage
+      | PublishIdempotentMessage
+      | PublishCheckedMessage,
   ): PublishVerdict {
+    if (message.type === "deno.publish_checked") {
+      this.#checked(message);
+      return "taken";
+    }
     this.#context.metrics.publish.json(message.type);
     const single = message.type === "publish";
     const stamp = message.type === "publish_idempotent"
@@ -229,6 +252,61 @@ export class Publisher {
     return "taken";
   }
 
+  #checked(message: PublishCheckedMessage): void {
+    const context = this.#context;
+    const { request_id: requestId, key = null, shard: index } = message;
+    const checks = new PublishChecks();
+    const head = { requestId, binary: false, acked: true, condition: checks };
+    const scope = this.#scopes.ofNames(message.tenant_id, message.namespace, message.stream);
+    const records = scope.refusal ?? jsonBatchOf(message.payloads, message.blocks);
+    if ("code" in records) return this.#reject(head, records);
+    if (key !== null && index === undefined && this.#shardCount.isStale(scope)) {
+      return this.#reject(head, REFUSAL.staleShardCount);
+    }
+    const request = this.#requestOf(head, scope, records, this.#target(scope, key, index, true));
+    if (!(request instanceof PublishRequest)) return this.#reject(head, request);
+    const { shard, batch } = request;
+    const refusal = checksRefusal(context, this.client, message, shard, batch) ??
+      (shard.served ? this.#admitChecked(request) : null);
+    if (refusal !== null) return this.#rejectChecked(request, refusal);
+    const preparing = prepareChecks(context, message, request, checks);
+    if (preparing === null) this.#send(request, request.startedMs);
+    else void this.#sendPrepared(request, preparing);
+  }
+
+  /** Charges the quotas for a checked publish to a shard that is served here, or refuses it. */
+  #admitChecked({ shard, batch }: PublishRequest): Refusal | null {
+    if (this.#forwards?.holds(shard)) return OUT_OF_TURN;
+    return chargeWrite(this.#context, this.client.grants, shard, batch.count, quotaBytes(batch));
+  }
+
+  /** Pauses reading the stream until a checked publish is prepared. */
+  async #sendPrepared(request: PublishRequest, preparing: Promise<Refusal | null>): Promise<void> {
+    this.#isPreparing = true;
+    this.#unanswered++;
+    const refusal = await preparing;
+    this.#unanswered--;
+    if (refusal === null) {
+      this.#send(request, this.#context.nowMs());
+      this.#context.pump();
+      this.#context.pipeline.ownPending();
+    } else this.#rejectChecked(request, refusal);
+    this.#isPreparing = false;
+    this.#wakeReader();
+  }
+
+  #rejectChecked(request: PublishRequest, refusal: Refusal): void {
+    this.#keepTurn(request.shard, refusal);
+    this.#reject(request, refusal);
+  }
+
+  /** Refuses the later publishes to a shard, if a checked one must be sent again before them. */
+  #keepTurn({ stream, index }: StreamShard, { code }: Refusal): void {
+    if (code !== "not_leader" && code !== "shard_unavailable") return;
+    this.#outOfTurn ??= new WeakMap();
+    this.#outOfTurn.set(stream, (this.#outOfTurn.get(stream) ?? new Set<number>()).add(index));
+  }
+
   /**
    * A publish's bytes that count towards backpressure; 0 if it would be dropped rather than wait
    * for capacity.
@@ -252,21 +330,28 @@ export class Publisher {
     publish: PublishFrame | RecordBatch,
     shard: StreamShard | Refusal,
   ): void {
+    const request = this.#requestOf(head, scope, publish, shard);
+    if (!(request instanceof PublishRequest)) this.#reject(head, request);
+    else if (this.#quota === null) this.#send(request, request.startedMs);
+    else this.#sendWithinQuota(request, this.#quota);
+  }
+
+  #requestOf(
+    head: PublishHead,
+    scope: PublishScope,
+    publish: PublishFrame | RecordBatch,
+    shard: StreamShard | Refusal,
+  ): PublishRequest | Refusal {
     const denied = deniedSubject(scope.subjects, publish);
-    if (denied !== null) {
-      return this.#reject(head, subjectForbidden(this.client, "stream.append", scope, denied));
-    }
-    if ("code" in shard) return this.#reject(head, shard);
+    if (denied !== null) return subjectForbidden(this.client, "stream.append", scope, denied);
+    if ("code" in shard) return shard;
+    if (this.#outOfTurn?.get(shard.stream)?.has(shard.index) && head.acked) return OUT_OF_TURN;
     const { count, payloadBytes, blocks = null } = publish;
     const body = "body" in publish ? publish.body : publish.records;
     const publisher = publisherOn(this.#context, shard, this.client.principal);
     const batch = { body, count, payloadBytes, blocks, publisher };
-    const refusal = this.#refusalFor(shard, batch, head.condition !== null);
-    if (refusal !== null) return this.#reject(head, refusal);
-    const now = this.#context.nowMs();
-    const request = new PublishRequest(this, head, shard, batch, now);
-    if (this.#quota === null) this.#send(request, now);
-    else this.#sendWithinQuota(request, this.#quota);
+    return this.#refusalFor(shard, batch, head.condition !== null) ??
+      new PublishRequest(this, head, shard, batch, this.#context.nowMs());
   }
 
   #sendWithinQuota(request: PublishRequest, quota: ClientQuota, mayWait = true): void {
@@ -361,8 +446,8 @@ export class Publisher {
   }
 
   /**
-   * Whether a publish can be forwarded. Idempotent publishes are redirected instead, because
-   * sequence numbers are not forwarded.
+   * Whether a publish can be forwarded. Idempotent and checked publishes are redirected instead,
+   * because their conditions are not forwarded.
    */
   #canForward({ condition, batch }: PublishRequest): boolean {
     return this.#context.forwards !== null && condition === null &&
@@ -408,6 +493,7 @@ export class Publisher {
     request.settled = true;
     if (outcome.kind === "written") {
       if (outcome.durable && this.#sendsOffsets) request.offset = outcome.offset;
+      request.duplicates = outcome.duplicates;
       this.#accepted("ok", request);
       publish.latency(this.#context.nowMs() - request.startedMs);
     } else this.#refused(request, outcome);
@@ -426,6 +512,7 @@ export class Publisher {
     }
     this.#context.metrics.publish.result("error", 0);
     request.refusal ??= refusalOf(outcome, request, this.#context);
+    if (request.condition instanceof PublishChecks) this.#keepTurn(request.shard, request.refusal);
   }
 
   #accepted(result: "ok" | "accepted", { batch }: PublishRequest): void {

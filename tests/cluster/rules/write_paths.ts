@@ -88,6 +88,11 @@ function nullIfUnknown(error: Error): null {
 }
 
 const POSITIONS = {
+  checkpoint: async (w) => {
+    const log = await stream(w);
+    const { checkpoint: since } = await log.read({ last: 1 });
+    return () => log.publish("stale", { ifUnchanged: { subjects: ["stale"], since } });
+  },
   job: (_, added) => Promise.resolve(() => (added as AddedJob).info()),
   receiver: async (w) => {
     const job = await (await queue(w)).add(0, { id: RECEIVERS[0]! });
@@ -175,6 +180,10 @@ export const WRITE_PATHS: readonly WritePath[] = [
     const { name, subject } = w;
     await atEnd(name, (at) => log.publish(quoted(value), { expectedOffset: BigInt(at), subject }));
   }, { position: offsetFor("publish"), bySubject: true }),
+  native("deno.publish_checked", "record", async (w, value) => {
+    const once = { id: crypto.randomUUID(), dedupeMs: 1000 };
+    await (await stream(w)).publish(quoted(value), { ...once, subject: w.subject });
+  }, { position: POSITIONS.checkpoint, bySubject: true }),
   native("commit", "record", async (w, value) => (await stream(w)).commit(quoted(value)), {
     position: offsetFor("commit"),
   }),

@@ -103,16 +103,17 @@ export class EntrySweeper {
   async #remove(keys: readonly string[]): Promise<void> {
     const { journal, environment } = this.#on;
     const { archive } = this.#ledger;
-    for (const key of keys) {
-      const entry = journal.jobs.entries.get(key)!;
+    const doomed = keys.map((key) => [key, journal.jobs.entries.get(key)!] as const);
+    for (const [key, entry] of doomed) {
       if ("request" in entry) archive.add({ ...entry, id: key.slice(PREFIX.id.length) });
     }
     await archive.flush(environment.wallMs());
-    await allEnded(keys.map((key) => this.#ledger.put(key, null)));
+    await allEnded(doomed.map(([key, entry]) => this.#ledger.expire(key, entry)));
   }
 
   #isDoomed(key: string): boolean {
     const entry = this.#on.journal.jobs.entries.get(key)!;
+    if (entry.type === "published") return entry.takenUntilMs <= this.#on.environment.wallMs();
     if (this.#isNeeded(entry)) return false;
     if (this.#marked.has(entry)) return true;
     this.#marking.add(entry);

@@ -8,6 +8,7 @@ import { type CommitFailure, CommitUnknownError, NotReadyError } from "../../com
 import type { PublishJob, PublishOutcome, WriteSource } from "../../publish/publish_job.ts";
 import { RECORD_PREFIX_BYTES, type RecordBatch } from "../../stream/record_batch.ts";
 import { Ring } from "../../ring.ts";
+import type { AppendDone } from "../../stream/shard_log.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
 import { FieldWriter } from "../journal/fields.ts";
 import type { JobBody } from "../journal/job_format.ts";
@@ -91,6 +92,20 @@ export class JobAppender {
     this.#pending.push(append);
     source.submit(append);
     return promise;
+  }
+
+  /**
+   * Appends published records in their turn in the pipeline; see `StreamShard.stage`. `ended` is
+   * called when their outcome is final, which after a timeout is later than `done`.
+   */
+  stage(jobs: readonly StampedJob[], done: AppendDone, ended: () => void): Promise<void> | null {
+    const first = this.#shard.log!.tail;
+    const append = { resolve: ended, reject: ended, jobs, first, isCancelled: false };
+    this.#pending.push(append);
+    return this.#shard.stage([batchOf(jobs)], (failure) => {
+      this.#ended(append, failure);
+      done(failure);
+    });
   }
 
   /** Rejects all pending and future appends with `failure`. */

@@ -1,7 +1,8 @@
 // Tracks the delayed jobs (timers), job ids, producers and schedules of one shard (spec/jobs.md
 // §2). The stream is the source of truth. Each job record has a metadata header, its "stamp". A
 // committed stamp takes effect in memory at once, and reaches the journal with the next checkpoint.
-// Applying a stamp twice changes nothing. A key is changed only under its lock.
+// Applying a stamp twice changes nothing. A key is changed only under its lock, except that a
+// publish takes its id without one.
 
 import { heapBytesOf } from "@felix/storage/internal";
 import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
@@ -44,7 +45,7 @@ const REPEAT = { records: 256, bytes: 256 * 1024 };
 /** Maximum unfinished jobs, besides its latest, that a schedule remembers for `skip_overlap`. */
 const MAX_EARLIER = 16;
 /** Journal key prefixes, indexed by `StampKind`. */
-const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
+const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule, PREFIX.published];
 
 /** The bytes that `entry` counts against the job memory budget. Omit `entry` for a delayed job. */
 export function chargeOf(entry?: Entry, key = ""): number {
@@ -197,6 +198,17 @@ export class JobLedger {
     const hadTimer = this.hasTimer(key);
     await this.#on.journal.write(key, entry && encodeEntry(entry));
     this.#written(key, entry, hadTimer);
+  }
+
+  /**
+   * Deletes an expired entry, unless a publish takes its id again meanwhile. The caller must hold
+   * the lock on `key`. @throws {StorageError}
+   */
+  async expire(key: string, entry: Entry): Promise<void> {
+    if (entry.type !== "published") return await this.put(key, null);
+    // A newer entry is not journaled yet, because that needs the lock.
+    await this.#on.journal.write(key, null);
+    if (this.#stored.entries.get(key) === entry) this.#written(key, null, false);
   }
 
   /**
@@ -358,6 +370,7 @@ function isReused(before: IdEntry, entry: Entry | null): boolean {
 /** The offset after the last stream record that the entry reflects. */
 function endOf(entry: Entry): number {
   if (entry.type === "schedule") return 0;
+  if (entry.type === "published") return entry.end;
   if (entry.type === "producer") return entry.runs.at(-1)![1];
   return entry.type === "placed" ? entry.offset + 1 : entry.offset;
 }
@@ -377,6 +390,16 @@ function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): En
   }
   if (before !== undefined && offset < endOf(before)) return null;
   if (kind === StampKind.id) return { type: "placed", offset, request, takenUntilMs: timeMs };
+  if (kind === StampKind.published) {
+    const end = offset + 1;
+    return {
+      type: "published",
+      offset: offset - link,
+      end,
+      missing: request,
+      takenUntilMs: timeMs,
+    };
+  }
   const runs = before?.type === "producer" && before.sequence === request ? [...before.runs] : [];
   runs.push([runs.at(-1)?.[1] === offset ? runs.pop()![0] : offset, offset + 1]);
   return { type: "producer", sequence: request, runs };

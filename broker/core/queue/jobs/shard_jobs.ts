@@ -1,5 +1,6 @@
 // Owns the job state of one shard (spec/jobs.md): adding jobs, ids, schedules, settings and
-// background maintenance. A shard that never had a job stores no job state and runs no job timer.
+// background maintenance. A shard that never had a job or a published id stores no job state and
+// runs no job timer.
 
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { Delivery } from "../shared/claim.ts";
@@ -9,7 +10,15 @@ import { type AddedJob, addJobs, type AddRequest, type Supersede } from "./add_j
 import { EntrySweeper } from "./entry_sweeper.ts";
 import { HistorySweeper } from "./history_sweeper.ts";
 import { JobClock } from "./job_clock.ts";
-import { bodyBytes, encodeJson, NEVER_MS, PREFIX, watchesJobs } from "../journal/job_format.ts";
+import {
+  bodyBytes,
+  encodeJson,
+  NEVER_MS,
+  PREFIX,
+  PUBLISHED_IDS_KEY,
+  PUBLISHED_IDS_VERSION,
+  watchesJobs,
+} from "../journal/job_format.ts";
 import type {
   JobBody,
   PendingRun,
@@ -23,6 +32,7 @@ import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { Group } from "../group/group.ts";
 import { JobSteps, type Reported, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
+import { PublishedIds } from "./published_ids.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 import { isWide } from "../journal/job_priority.ts";
 
@@ -59,6 +69,7 @@ export type UnstartedJob = readonly [Group, offset: number];
 /** The jobs of one shard; made by `ShardGroups`. */
 export class ShardJobs {
   readonly ledger: JobLedger;
+  readonly publishedIds: PublishedIds;
   readonly steps: JobSteps;
   readonly clock: JobClock;
   /** The locks of the jobs in the stream, by offset, for all groups. `JobLocks` has their order. */
@@ -67,6 +78,8 @@ export class ShardJobs {
   readonly #sweeper: EntrySweeper;
   readonly #history: HistorySweeper;
   readonly #mover: JobMover;
+  /** Keeps checkpoints from overlapping. */
+  readonly #checkpoints = new KeyLocks<null>();
   #freeing: Promise<void> | null = null;
   #moving: Promise<void> | null = null;
   /** Retention would remove the records below this offset if no job needed them. */
@@ -75,6 +88,7 @@ export class ShardJobs {
   #pendingBytes = 0;
   #isStarted = false;
   #storesWidePriorities = false;
+  #storesPublishedIds: boolean;
   #cancelUpkeep: (() => void) | null = null;
   #skippedUpkeeps = 0;
   /** A sum that every write to either log changes, and the intervals since it has changed. */
@@ -85,6 +99,8 @@ export class ShardJobs {
     this.#on = on;
     this.#host = host;
     this.ledger = new JobLedger(on);
+    this.publishedIds = new PublishedIds(on, this.ledger.appender);
+    this.#storesPublishedIds = on.journal.jobs.hasPublishedIds;
     this.steps = new JobSteps(on, this.locks, host.groupOf);
     this.clock = new JobClock(
       on,
@@ -161,6 +177,23 @@ export class ShardJobs {
       this.#storesWidePriorities = true;
     }
     if (group !== null && this.lacksKeep) await this.configure(group, { keep: true });
+  }
+
+  /** Whether records may be published with ids, without `enablePublishedIds`. */
+  get storesPublishedIds(): boolean {
+    return this.#storesPublishedIds && this.#isStarted;
+  }
+
+  /** Prepares the journal for published ids. The shard's groups do not become queues. */
+  async enablePublishedIds(): Promise<void> {
+    if (this.storesPublishedIds) return;
+    const { journal } = this.#on;
+    journal.leaveLegacy();
+    await journal.write(PUBLISHED_IDS_KEY, Uint8Array.of(PUBLISHED_IDS_VERSION));
+    await this.ledger.writeCheckpoint();
+    await journal.fsyncedOnMajority();
+    this.start();
+    this.#storesPublishedIds = true;
   }
 
   #mayStore(jobs: readonly JobBody[]): boolean {
@@ -399,11 +432,14 @@ export class ShardJobs {
   makeRoom(until: number, maxBytes: number): Promise<void> {
     const { journal, shard } = this.#on;
     this.#expiredBelow = until;
-    const mayMove = this.#isStarted && journal.stores("moved_jobs") &&
+    const mayMove = journal.stores("moved_jobs");
+    const mayAdvance = this.#isStarted && (mayMove || this.storesPublishedIds) &&
       shard.log!.moveHoldMs === null;
-    if (!mayMove || journal.jobs.checkpoint!.floor >= until) return Promise.resolve();
+    if (!mayAdvance || journal.jobs.checkpoint!.floor >= until) return Promise.resolve();
     return this.#moving ??= (async () => {
-      await this.#mover.move(until, maxBytes);
+      // Records that only await a checkpoint would make a busy stream count as full.
+      if (this.storesPublishedIds) await this.#checkpoint();
+      if (mayMove) await this.#mover.move(until, maxBytes);
       await this.ledger.writeCheckpoint();
     })().finally(() => this.#moving = null);
   }
@@ -464,12 +500,16 @@ export class ShardJobs {
     });
   }
 
+  #checkpoint(): Promise<void> {
+    return this.#checkpoints.run([null], () => this.ledger.checkpoint());
+  }
+
   async #upkeep(): Promise<void> {
     // Write nothing during a shard move, because the handover waits for the logs to stop growing.
     if (this.#on.shard.log!.moveHoldMs !== null) return;
     if (this.clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;
-    await this.ledger.checkpoint();
+    await this.#checkpoint();
     // Skip the cleanup if job appends have failed: this broker may have stopped being the leader
     // while it wrote the checkpoint.
     if (this.ledger.appender.failure !== null) return;

@@ -156,6 +156,11 @@ export class GroupJournal {
     return this.#hasRecords || (this.#storage.mayRecord?.() ?? true);
   }
 
+  /** Whether the shard is used for jobs. Published ids alone have a checkpoint too. */
+  get hasJobs(): boolean {
+    return this.jobs.checkpoint !== null && this.#state.version >= Version.jobs;
+  }
+
   /** Whether writes use the unified (single-log) format. */
   get #isUnified(): boolean {
     return this.#hasLeftLegacy ||= this.#storage.mayConvert();
@@ -323,7 +328,7 @@ export class GroupJournal {
   /** Returns `retry` without the fields that the journal's format does not store. */
   storable(retry: Retry): Retry {
     const { epoch, attempts, dueMs, claimMs = 0, detail } = retry;
-    const limit = this.jobs.checkpoint === null ? 0 : retry.limit ?? 0;
+    const limit = this.hasJobs ? retry.limit ?? 0 : 0;
     return detail && this.#hasRecords
       ? { epoch, attempts, dueMs, limit, claimMs, detail }
       : { epoch, attempts, dueMs, limit, claimMs };

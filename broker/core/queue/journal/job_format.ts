@@ -8,6 +8,7 @@ import { isWide, WIDE_BYTES, WIDE_MARKER } from "./job_priority.ts";
 /** Prefixes of journal keys, by the kind of entry. */
 export const PREFIX = {
   id: `${SEPARATOR}id${SEPARATOR}`,
+  published: `${SEPARATOR}published${SEPARATOR}`,
   producer: `${SEPARATOR}producer${SEPARATOR}`,
   schedule: `${SEPARATOR}schedule${SEPARATOR}`,
   settings: `${SEPARATOR}settings${SEPARATOR}`,
@@ -22,6 +23,9 @@ export const PREFIX = {
   deliveries: `${SEPARATOR}deliveries${SEPARATOR}`,
 } as const;
 export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
+/** Present before any record has a published id. Its one byte is the version of their format. */
+export const PUBLISHED_IDS_KEY = `${SEPARATOR}published_ids`;
+export const PUBLISHED_IDS_VERSION = 1;
 /** The largest timestamp that fits in a six-byte field. As a due time, it means never. */
 export const NEVER_MS = 2 ** 48 - 1;
 
@@ -55,6 +59,17 @@ export interface IdEntry {
   /** The job's offset. For a job cancelled while delayed, the end of the stream at that time. */
   readonly offset: number;
   readonly request: number;
+  readonly takenUntilMs: number;
+}
+
+/** The journal entry of the id of a published record or batch. */
+export interface PublishedEntry {
+  readonly type: "published";
+  /** The offset of its first record, and the offset after its last stored one. */
+  readonly offset: number;
+  readonly end: number;
+  /** The number of records that a crash or failover has cut off the batch. */
+  readonly missing: number;
   readonly takenUntilMs: number;
 }
 
@@ -122,7 +137,7 @@ export interface Schedule {
 }
 
 /** The immutable journal entry of a job id, producer or schedule; a job append replaces it. */
-export type Entry = IdEntry | ProducerEntry | Schedule;
+export type Entry = IdEntry | PublishedEntry | ProducerEntry | Schedule;
 
 /** A group's queue settings, in their stored and wire form. An absent setting has its default. */
 export interface QueueSettings {
@@ -186,6 +201,7 @@ export type Outcome = Uint8Array | "cancelled";
 
 const Tag = { timer: 0, placed: 1, cancelled: 2, datedTimer: 3 } as const;
 const HEAD_BYTES = 17;
+const PUBLISHED_BYTES = 22;
 const DEFAULT_RESULT_TTL_MS = 3_600_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -291,6 +307,10 @@ export function decodeTimer(value: Uint8Array): Timer {
 
 export function encodeEntry(entry: Entry): Uint8Array {
   if (entry.type === "producer") return encodeJson({ sequence: entry.sequence, runs: entry.runs });
+  if (entry.type === "published") {
+    const out = new FieldWriter(PUBLISHED_BYTES).uint(6, entry.offset).uint(6, entry.end);
+    return out.uint(4, entry.missing).uint(6, entry.takenUntilMs).written;
+  }
   if (entry.type === "schedule") {
     const rule = encodeJson({ ...entry.rule, fired: entry.fired, pending: entry.pending });
     const out = new FieldWriter(16 + rule.length + bodyBytes(entry.body));
@@ -308,6 +328,17 @@ export function encodeEntry(entry: Entry): Uint8Array {
 export function decodeEntry(key: string, value: Uint8Array): Entry {
   if (key.startsWith(PREFIX.producer)) {
     return { ...decodeJson<ProducerEntry>(value), type: "producer" };
+  }
+  if (key.startsWith(PREFIX.published)) {
+    if (value.length !== PUBLISHED_BYTES) throw new SyntaxError("no entry of a published id");
+    const fields = new FieldReader(value);
+    return {
+      type: "published",
+      offset: fields.uint(6),
+      end: fields.uint(6),
+      missing: fields.uint(4),
+      takenUntilMs: fields.uint(6),
+    };
   }
   if (key.startsWith(PREFIX.schedule)) {
     const fields = new FieldReader(value.slice());

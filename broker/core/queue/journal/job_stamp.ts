@@ -8,9 +8,11 @@ import { isWide, WIDE_BYTES, WIDE_MARKER } from "./job_priority.ts";
 
 /**
  * What `Stamp.name` holds: the producer's name (for a job without an id), the job's id, or the name
- * of the schedule that added the job.
+ * of the schedule that added the job. A `published` record is no job: `name` is the digest of its
+ * id, `request` counts the records after it in its batch, and `link` is its distance from the
+ * first.
  */
-export const StampKind = { producer: 0, id: 1, schedule: 2 } as const;
+export const StampKind = { producer: 0, id: 1, schedule: 2, published: 3 } as const;
 
 /** The contents of a stamp: the header that holds a job record's metadata. */
 export interface Stamp {
@@ -104,9 +106,9 @@ export function stampIn(block: Uint8Array): Stamp | null {
   return { ...stamp, name: name.slice(0, link), schedule: name.slice(link), link: 0 };
 }
 
-/** Whether a record's job has an id or belongs to a schedule; reads only the header's time. */
+/** Whether a record's job has an id or belongs to a schedule; reads only its kind and time. */
 export function isNamedIn(block: Uint8Array): boolean {
-  return (fieldsOf(block)?.skip(12).uint(6) ?? 0) > 0;
+  return (fieldsOf(block)?.skip(12).uint(6) ?? 0) > 0 && kindIn(block) !== StampKind.published;
 }
 
 /** Reads only `kind` from a record's job metadata header; `producer` if there is no such header. */

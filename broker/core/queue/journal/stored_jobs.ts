@@ -8,7 +8,15 @@ import type { StoredRate } from "./rate_window.ts";
 import { decodeDelivery, type DeliverySettings } from "./delivery_settings.ts";
 import { HistoryIndex } from "./history_index.ts";
 import { describeBlock, type IdBlock } from "./id_block.ts";
-import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
+import {
+  CHECKPOINT_KEY,
+  decodeEntry,
+  decodeJson,
+  dueIn,
+  PREFIX,
+  PUBLISHED_IDS_KEY,
+  PUBLISHED_IDS_VERSION,
+} from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings } from "./job_format.ts";
 import { StoredDependencies } from "./stored_dependencies.ts";
 import { StoredSchedules } from "./stored_schedules.ts";
@@ -19,9 +27,10 @@ import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
 const CHILD_KEY = PREFIX.id + CHILD_ID_PREFIX;
 
 export class StoredJobs {
-  /** The latest committed checkpoint; `null` until the shard is first used for jobs. */
+  /** The latest committed checkpoint; `null` until the shard is first used for jobs or ids. */
   checkpoint: Checkpoint | null = null;
   hasPriorities = false;
+  hasPublishedIds = false;
   /** Outcomes of jobs below this offset may have expired. */
   expiredBelow = 0;
   /** Queue settings by group name. */
@@ -113,6 +122,8 @@ export class StoredJobs {
       const { priorities, expired } = this.checkpoint = decodeJson<Checkpoint>(value);
       this.hasPriorities ||= priorities;
       this.expiredBelow = Math.max(this.expiredBelow, expired);
+    } else if (key === PUBLISHED_IDS_KEY && value?.[0] === PUBLISHED_IDS_VERSION) {
+      this.hasPublishedIds = true;
     } else return false;
     return true;
   }
@@ -155,5 +166,5 @@ function setJson<Value>(map: Map<string, Value>, name: string, value: Uint8Array
 
 function isLedgerKey(key: string): boolean {
   return key.startsWith(PREFIX.id) || key.startsWith(PREFIX.producer) ||
-    key.startsWith(PREFIX.schedule);
+    key.startsWith(PREFIX.schedule) || key.startsWith(PREFIX.published);
 }

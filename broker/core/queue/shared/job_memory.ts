@@ -57,6 +57,8 @@ export const SHARES = {
 const FAILED = { free: 0.2, atMost: 0.5 } as const;
 /** The most of the budget that failing shards take, as a healthy shard counts it. */
 const FAILING_SHARE = 0.85;
+/** Published ids are refused above this part of the whole budget, at which any job still fits. */
+const PUBLISHED_IDS = 0.5;
 /** Above this part of the budget, shards delete what they keep only for inspection. */
 const SCARCE = 0.7;
 /** The part of the budget that one index for inspection may take, and the use that stops it. */
@@ -128,6 +130,14 @@ export class JobMemory {
       FAILED.atMost * this.#leftBytes,
     );
     if (!this.fits(bytes - failed + Math.max(0, counted), share)) this.#refuse();
+  }
+
+  /** Whether published ids may take `bytes` more. Warns if not. */
+  admitsPublishedIds(bytes: number): boolean {
+    const { budgetBytes, usedBytes } = this.#environment.jobs;
+    if (usedBytes + bytes <= PUBLISHED_IDS * budgetBytes) return true;
+    this.#warn(`publishes with new ids are refused: shorten their dedupeMs, or ${this.#advice}`);
+    return false;
   }
 
   /** Throws if failed jobs have filled the memory, since any new job may fail too. */
