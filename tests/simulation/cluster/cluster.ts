@@ -31,6 +31,8 @@ export const FLOWS = "flows";
 export const CONTESTED = "contested";
 /** The queue whose oldest jobs keep postponing themselves (`PostponedJobs`). */
 export const POSTPONED = "postponed";
+/** The stream that is written with ids and conditions (`CheckedWrites`). */
+export const CHECKED = "checked";
 /** The stream whose records have subjects (`FilteredReaders`). */
 export const TAGGED = "tagged";
 /** The stream with ordered and filtered groups (`GroupViews`). */
@@ -157,6 +159,7 @@ export class SimulatedCluster {
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
     await this.createStream(LIMITED, { retention });
+    await this.createStream(CHECKED, { shards: SHARDS });
     await this.createStream(WORKED, { shards: SHARDS });
     await this.createStream(FLOWS, { shards: SHARDS });
     await this.createStream(VIEWED, { shards: SHARDS });

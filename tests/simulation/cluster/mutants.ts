@@ -34,6 +34,13 @@ export const MUTANTS: readonly Mutant[] = [
     to: "true",
     profile: "a deposed leader",
   },
+  {
+    name: "a former leader forwards the publishes after one that it has redirected",
+    file: "server/streams/publisher.ts",
+    from: "&& head.acked) return OUT_OF_TURN;",
+    to: "&& false) return OUT_OF_TURN;",
+    profile: "does not overtake one with an id",
+  },
   // Safeguards of cache read leases.
   {
     name: "a follower votes for another leader before its lease grant expires",

@@ -14,6 +14,7 @@ import { poll, sleep, within } from "../../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "../cluster.ts";
 import { KafkaWorkload } from "../kafka/kafka_workload.ts";
+import { CheckedWrites } from "./checked_writes.ts";
 import { ContestedJobs } from "./contested_jobs.ts";
 import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
@@ -50,6 +51,7 @@ export class Workload {
   /** The cache as its watcher has seen it; `null` once the watch has ended. */
   #watched: Map<string, string | null> | null = new Map();
   #jobs: readonly { readonly problems: readonly string[]; finish(): Promise<void> }[] = [];
+  #checked!: CheckedWrites;
   #filtered!: FilteredReaders;
   #views!: GroupViews;
   #workers: JobWorkers | null = null;
@@ -102,6 +104,9 @@ export class Workload {
         consumer.random.chance(0.1) ? calls.postpone(consumer) : queue.work(consumer, false);
       this.#repeat(200, work);
     }
+    this.#checked = new CheckedWrites(this.#cluster, this.#consumers.map(({ client }) => client));
+    this.#repeat(700, () => this.#checked.relay());
+    this.#repeat(700, () => this.#checked.compete());
     const { client } = await this.#connect("routines");
     const { scheduler } = this.#cluster;
     for (const routine of ROUTINES) {
@@ -152,9 +157,10 @@ export class Workload {
     await Promise.all(this.#jobs.map((jobs) => jobs.finish()));
     this.#workers?.close();
     await this.kafka?.finish();
+    await this.#checked.finish();
     await this.#filtered.finish();
     await this.#views.finish();
-    const parts = [...this.#jobs, this.#filtered, this.#views];
+    const parts = [...this.#jobs, this.#checked, this.#filtered, this.#views];
     this.signsOfLoss.push(...parts.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 
