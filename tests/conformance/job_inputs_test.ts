@@ -6,6 +6,7 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { connectTo, withClient } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
+import { captureWarnings } from "../support/warnings.ts";
 import { RawConnection } from "./raw_client.ts";
 
 const WAIT = { timeoutMs: 30_000 };
@@ -78,6 +79,7 @@ testsOnOneBroker("job inputs", { durable: true }, {
   },
 
   "data that would fail its schema after encoding is refused": withClient(async (client) => {
+    using _warnings = captureWarnings(/JSON does not preserve Set/);
     const rows: [z.ZodType, unknown][] = [
       [z.object({ at: z.date() }), { at: new Date(0) }],
       [z.set(z.string()), new Set(["a"])],

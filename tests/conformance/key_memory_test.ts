@@ -5,6 +5,7 @@ import { assertEquals, assertGreater, assertLess, assertRejects } from "@std/ass
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings } from "../support/warnings.ts";
 
 const GAUGE = "felix_key_memory_bytes";
 const keyOf = (at: number): string => `${at}`.padStart(10_000, "0");
@@ -26,8 +27,10 @@ Deno.test("a full key memory refuses only new keys of large logs", async () => {
   {
     await using client = await connectTo(broker);
     const cache = client.cache("sessions");
+    using warnings = captureWarnings(/key_memory/);
     const load = () => fill((key) => cache.put(key, "v")).then(() => "loaded");
     assertEquals((await cache.getOrSet("late", load)).length, 6);
+    assertEquals(warnings.texts.length, 1);
   }
   const usedBytes = await broker.metric(GAUGE);
   assertGreater(usedBytes, 170_000);
