@@ -103,12 +103,15 @@ export class Commands {
     this.#standby?.(this.#near!);
   }
 
-  /** Stores the pages of a large site, whose keys take about 110 MiB. */
+  /** Stores the pages of a large site, whose keys take about 110 MiB, or as many as fit. */
   async fill(): Promise<void> {
     const pages = this.#client.cache("pages", CREATE);
     for (let batch = 0; batch < 110; batch++) {
       const keyOf = (n: number) => `/search?page=${batch}-${n}&`.padEnd(2000, "q");
-      await Promise.all(Array.from({ length: 500 }, (_, n) => pages.put(keyOf(n), "page")));
+      const puts = Array.from({ length: 500 }, (_, n) => pages.put(keyOf(n), "page"));
+      const failed = (await Promise.allSettled(puts)).find((put) => put.status === "rejected");
+      if (failed?.reason.code === "limit_exceeded") return;
+      if (failed) throw failed.reason;
     }
   }
 
