@@ -64,6 +64,9 @@ const NEW_RECORD = z.strictObject({
   ),
   subject: z.string().optional().describe("A `key` that is checked to be a valid subject."),
   keyBase64: z.base64().min(1).optional().describe("`key` as bytes."),
+  routingKey: z.string().min(1).optional().describe(
+    "Chooses the shard in place of `key` or `subject`, and is not stored.",
+  ),
   id: z.string().min(1).max(MAX_ID_LENGTH).optional().describe(
     "Needs `dedupeMs`. With `shard` or `ifUnchanged`, only the first record has one, for all.",
   ),
@@ -120,12 +123,13 @@ const publish = route({
     const records = [body].flat().map((record) => {
       const key = keyIn(record);
       const headers = headersIn(record);
-      const { subject, id } = record;
+      const { subject, id, routingKey } = record;
       if (subject !== undefined && key) throw invalid('give "subject" or "key", not both');
       return {
         payload: payloadOf(record),
         subject,
         ...key && { key, recordKey: key },
+        ...routingKey !== undefined && { key: routingKey },
         headers,
         id,
       };
@@ -141,7 +145,7 @@ const publish = route({
       // Authorize all records first, because each key's records are sent separately.
       const rules = records.length > 1 ? await currentRules() : null;
       const { namespace = "default" } = query as { namespace?: string };
-      const keys = records.map(({ subject, key }) =>
+      const keys = records.map(({ subject, recordKey: key }) =>
         subject ?? (typeof key === "object" ? utf8.decode(key) : key)
       );
       const refusal = rules?.publishRefusal(namespace, params["stream"]!, keys);
@@ -152,10 +156,11 @@ const publish = route({
       ? {}
       : { expectedOffset: BigInt(expectedOffset), logId };
     const { id, key } = records[0]!;
+    const routed = batchRouting([body].flat(), (shard ?? expectedOffset) !== undefined);
     const target = ifUnchanged && since
       ? await unchangedOptions(stream, ifUnchanged, since, shard, key)
       : { shard: shard ?? 0 };
-    const options = { ...target, ...condition, spread, id, dedupeMs };
+    const options = { ...target, ...routed, ...condition, spread, id, dedupeMs };
     const first = await stream.publishBatch(records, options);
     return reply(records.map((_, at) => placeOf(first, at)));
   },
@@ -174,6 +179,18 @@ function checkIds(
       if (id !== undefined) throw invalid('the first "id" names the whole batch: give no other');
     } else if (!id?.isWellFormed()) throw invalid(`dedupeMs needs an "id" in record ${at}`);
   }
+}
+
+/** The routing key that all records of one batch have, if any. @throws {Problem} */
+function batchRouting(
+  records: readonly z.infer<typeof NEW_RECORD>[],
+  hasShard: boolean,
+): Pick<PublishOptions, "key"> {
+  const [key, ...others] = new Set(records.map(({ routingKey }) => routingKey));
+  if (others.length > 0) throw invalid('give all records of one batch the same "routingKey"');
+  if (key === undefined) return {};
+  if (hasShard) throw invalid('"routingKey" excludes shard and expectedOffset');
+  return { key };
 }
 
 /** The condition and shard of a batch whose first record has `key`. @throws {Problem} */

@@ -326,7 +326,17 @@ Deno.test("records are published with ids and conditions over HTTP", async () =>
     assertEquals(codeOf(await post(several, event)), "409 offset_mismatch");
   }
 
+  const routed = ["c.1", "c.2", "c.3"].map((subject) => ({ routingKey: "7", subject, text: "" }));
+  const entity = `ifUnchanged=c.*&${await since()}`;
+  const { shard } = (await post("", { key: "7", text: "" })).json;
+  for (const query of [entity, ""]) {
+    for (const place of (await post(query, routed)).json) assertEquals(place.shard, shard);
+  }
+  assertEquals(codeOf(await post(entity, routed)), "409 offset_mismatch");
+
   const refused = [
+    await post("shard=0", routed),
+    await post(entity, [...routed, { ...event, routingKey: "8" }]),
     await post("", rows("a")),
     await post("dedupeMs=1", [...rows("d"), event]),
     await post("dedupeMs=1&shard=0", rows("d", "e")),
