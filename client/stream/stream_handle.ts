@@ -231,6 +231,10 @@ export class FelixStream implements StreamHandle {
   ): Promise<PromiseSettledResult<PublishResult>[]> {
     this.#parts.core.hooks.optionNames.isObject("publishMany", options);
     return await publishMany(records, options, (batch, keyed) => {
+      if (batch.some((record) => hasFields(record) && "ifUnchanged" in record)) {
+        const text = "publishMany ignores ifUnchanged in a record: use publish or publishBatch";
+        this.#parts.core.hooks.optionNames.warnOnce(text);
+      }
       if (keyed.dedupeMs === undefined) return this.publishBatch(batch, keyed);
       this.#parts.core.hooks.optionNames.check("publishMany", keyed, known.PUBLISH);
       const ids = batch.map((record) => hasFields(record) ? record.id : undefined);

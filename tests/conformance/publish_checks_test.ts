@@ -6,6 +6,7 @@ import { assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings } from "../support/warnings.ts";
 
 const dedupeMs = 600_000;
 const placeOf = ({ offset, duplicate }: PublishResult) => `${offset}${duplicate ? " again" : ""}`;
@@ -33,6 +34,15 @@ testsOnOneBroker("checked publishes", { durable: true }, {
     assertEquals(`${await Promise.all(calls.map(outcomeOf))}`, "0,1,0 again,2,3,3 again,5");
     assertEquals((await events.read()).records[0]!.headers.map(([name]) => name), ["h"]);
     assertEquals(await events.groups(), []);
+  },
+
+  "a condition in a record causes a warning": async (broker, namespace) => {
+    using warnings = captureWarnings(/ignores ifUnchanged/);
+    await using client = await connectTo(broker, { namespace });
+    const events = client.stream("events");
+    const record = { payload: "", ifUnchanged: await unchanged(events, "a") };
+    await events.publishMany([record]);
+    assertEquals(warnings.texts.length, 1);
   },
 
   "an id is no job's id": async (broker, namespace) => {
