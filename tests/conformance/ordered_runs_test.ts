@@ -107,7 +107,7 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
     await using _member = open({ ordered: true }).consumeBatch((records) => {
       if (++calls % 4 === 1) return records.map((_, at) => at === 0 ? new Error("down") : null);
       seen.push(...records.map((record) => record.json<number>()));
-    }, { ...QUICK, size: 30, lingerMs: 1 });
+    }, { ...QUICK, size: 30 });
     await drained(open());
     assertEquals(Object.groupBy(seen, (n) => n % 3), Object.groupBy(ALL, (n) => n % 3));
   },
@@ -118,12 +118,37 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
       const numbers = records.map((record) => record.json<number>());
       if (numbers.includes(77)) throw new Error("bad");
       seen.push(...numbers);
-    }, { ...QUICK, lingerMs: 0, onError: () => "deadLetter" });
+    }, { ...QUICK, onError: () => "deadLetter" });
     await drained(open());
     assertEquals([seen, await open().deadLetters()], [ALL.toSpliced(77, 1), [{
       shard: 0,
       offset: 77n,
     }]]);
+  },
+
+  async "a bad record takes no record of another subject with it"(open) {
+    const giveUps = [
+      { retry: { maxAttempts: 1 } },
+      { retry: { baseMs: 1, maxAttempts: 2 } },
+      { onError: () => "deadLetter" as const },
+    ];
+    const group = open({ ordered: true });
+    for (const giveUp of giveUps) {
+      await group.seek(BigInt(COUNT - 3));
+      const seen: number[] = [];
+      await using _member = group.consumeBatch((records) => {
+        const numbers = records.map((record) => record.json<number>());
+        if (numbers.includes(COUNT - 2)) throw new Error("bad");
+        seen.push(...numbers);
+      }, { ...QUICK, ...giveUp });
+      await drained(group);
+      assertEquals(seen.sort(), [COUNT - 3, COUNT - 1]);
+    }
+  },
+
+  async "an ordered batch does not wait for records that cannot join it"(open) {
+    await using _member = open().consumeBatch(() => {}, { size: 1000, lingerMs: 3_600_000 });
+    await drained(open());
   },
 
   async "without order, each record of a batch has its own outcome"(open) {

@@ -130,6 +130,12 @@ async function describe(call: Call): Promise<void> {
         ? []
         : `A member has held ${shard}:${offset} for ${Math.floor(heldMs / 1000)} s\n`
     );
+    if (slow.length > 0) {
+      slow.push(
+        "A batch is listed by its first record. If its handler hangs, set timeoutMs instead of " +
+          "skipping.\n",
+      );
+    }
     const which = slow.length > 0 ? "Failed or slow" : "Failed";
     const lanes = settings.wholeShard ? "shards" : "subjects";
     text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT"], rows)}\n${errors.join("")}` +

@@ -36,13 +36,15 @@ type GateOptions = Pick<ConsumeBatchOptions, "size" | "lingerMs" | "concurrency"
 
 /**
  * Returns a gate, the options of its worker, and the size of its batches. `runBatch` must settle
- * each claim, and holds the batch's slot until it resolves.
+ * each claim, and holds the batch's slot until it resolves. `isInOrder` tells the claims whose
+ * batch fails whole.
  * @throws {InvalidArgumentError}
  */
 export function batchGate<Options extends GateOptions>(
   operation: string,
   { size = 100, lingerMs = 20, ...options }: Options,
   runBatch: (batch: readonly Queued[]) => Promise<void>,
+  isInOrder: (held: WorkerJob) => boolean = () => false,
 ): { gate: WorkerGate; options: Omit<Options, "size" | "lingerMs">; size: number } {
   const { concurrency = 1, heartbeat = true } = options;
   whole(size, "size", 1, JOB_LIMITS.batch, operation);
@@ -53,6 +55,10 @@ export function batchGate<Options extends GateOptions>(
   let running = 0;
   let isStopping = false;
   let timer: ReturnType<typeof setTimeout> | undefined;
+
+  /** Whether a record may be the cause of a failed batch, or must not fail for another's fault. */
+  const isAlone = (held: WorkerJob): boolean =>
+    isInOrder(held) && (held.claim.attempts > 1 || held.claim.isLast === true);
 
   const mayStart = async (held: WorkerJob, nowMs: number): Promise<boolean> => {
     if (held.hasExpired(nowMs)) return false;
@@ -73,29 +79,32 @@ export function batchGate<Options extends GateOptions>(
     if (started.length > 0) await runBatch(started);
   };
 
-  const take = (maxRecords: number): Queued[] => {
+  const take = (): Queued[] => {
     let claims = 0;
     let records = 0;
-    for (const { count } of queued) {
-      if (claims > 0 && records + count > maxRecords) break;
+    for (const { held, count } of queued) {
+      if (claims > 0 && (records + count > size || isAlone(held))) break;
       claims++;
       records += count;
+      if (isAlone(held)) break;
     }
     queuedRecords -= records;
     return queued.splice(0, claims);
   };
 
   const pump = (isDue: boolean): void => {
-    if (isStopping) take(Infinity).forEach(release);
+    while (isStopping && queued.length > 0) take().forEach(release);
     while (running < concurrency && queuedRecords >= (isDue ? 1 : size)) {
       running++;
-      void start(take(size)).then(() => {
+      void start(take()).then(() => {
         running--;
         pump(false);
       });
     }
     if (isDue || queued.length === 0) timer = void clearTimeout(timer);
-    if (queued.length > 0 && running < concurrency) timer ??= setTimeout(pump, lingerMs, true);
+    if (queued.length === 0 || running >= concurrency) return;
+    // The later records of a claim's lane cannot join its batch, however long that waits.
+    timer ??= setTimeout(pump, isInOrder(queued[0]!.held) ? 0 : lingerMs, true);
   };
 
   const gate: WorkerGate = {

@@ -15,6 +15,8 @@ export async function runBatch(
   const claims = batch.map(({ held }) => held.claim);
   const records = claims.flatMap((claim) => claim.run?.records ?? claim)
     .sort((one, other) => one.shard - other.shard || Number(one.offset - other.offset));
+  const isOrdered = claims.some((claim) => claim.isOrdered);
+  for (const { held } of batch) held.sharesFailure = isOrdered && records.length > 1;
   let signal: AbortSignal | undefined;
   const context = {
     get signal() {
@@ -24,7 +26,6 @@ export async function runBatch(
   const errors = new Map<HeldClaim | undefined, unknown>();
   try {
     const returned = await handler(records.map(recordOf), context);
-    const isOrdered = claims.some((claim) => claim.isOrdered);
     for (const [at, outcome] of outcomesIn(returned, records.length)?.entries() ?? []) {
       if (!isError(outcome)) continue;
       if (isOrdered) throw outcome;

@@ -32,6 +32,8 @@ type ClaimState = "unconfirmed" | "confirmed" | "lapsing" | "refused";
 export class WorkerJob {
   /** The newest claim on the record. In a run, the record that is being handled. */
   claim: HeldClaim;
+  /** Set if it is in an ordered batch with other records, any of which may fail that batch. */
+  sharesFailure = false;
   /** When the record was received, on the monotonic clock. */
   readonly receivedMs: number;
   /** Whether the worker is stopping, so that the handler should start no further step. */

@@ -81,7 +81,7 @@ export interface GroupWorkerOptions {
 export interface ConsumeBatchOptions extends GroupWorkerOptions {
   /** Maximum records in a batch, up to 1000; default 100. */
   readonly size?: number;
-  /** Milliseconds that a batch waits to fill; default 20. */
+  /** Milliseconds that a batch waits to fill, except in an ordered group; default 20. */
   readonly lingerMs?: number;
   /** Maximum concurrent batches; default 1. */
   readonly concurrency?: number;
