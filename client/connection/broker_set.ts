@@ -39,6 +39,13 @@ export class BrokerSet {
     return this.#entry;
   }
 
+  /** Whether the cluster is known to advertise only other addresses than the entry broker's. */
+  get isEntryUnlisted(): boolean {
+    const { text } = this.#entry.address;
+    return this.#discovered.length > 0 &&
+      this.#discovered.every(({ addr }) => parseAdvertisedAddress(addr)?.text !== text);
+  }
+
   connections(): ConnectionInfo[] {
     return [...this.#brokers.values()].flatMap((broker) => broker.links.map((link) => link.info()));
   }

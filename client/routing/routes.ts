@@ -170,7 +170,8 @@ export class Routes {
   #lookUpUnrouted(): void {
     for (const [route, shard] of this.#unrouted) {
       const isUnknown = !route.ownersLoaded && route.owner(shard) === undefined;
-      if (isUnknown && this.#brokers.entry.connected) {
+      // The answer would move calls from a working proxy or alias to the advertised address.
+      if (isUnknown && this.#brokers.entry.connected && !this.#brokers.isEntryUnlisted) {
         void this.#quietly(route, () => this.#loadOwners(route));
       }
     }
