@@ -322,6 +322,20 @@ async function queueTabs({ tab, client }: Setting): Promise<void> {
   assert(last.y === bar.y && last.x + last.width <= bar.x + bar.width, "the tabs fit in one row");
 }
 
+async function blockedGroup({ tab, client }: Setting): Promise<void> {
+  await createStream(tab, "payments");
+  const stream = client.stream("payments");
+  await stream.publish("paid", { subject: "orders.7" });
+  await using _member = stream.group("ledger", { ordered: "shard" }).consume(() => {
+    throw new Error(MARKUP);
+  }, { onError: () => ({ nack: { delayMs: 600_000 } }) });
+  await tab.go("overview");
+  await tab.sees("1 blocking record in payments / ledger");
+  await tab.go("queues/payments/ledger");
+  await tab.sees(MARKUP, tab.row("orders.7"));
+  await tab.audit();
+}
+
 testWith("chromium", "the console handles jobs, large values and read-only users", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true });
   await using client = await connectTo(broker);
@@ -338,6 +352,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
     "records of all shards are listed by time; large values make pages shorter": largeValues,
     "a viewer sees no button that changes anything": viewer,
     "a queue's tabs fit at 1280 px, and count its completed jobs": queueTabs,
+    "a blocked group is in the overview, and shows its last error": blockedGroup,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, browser, tab }));

@@ -58,6 +58,11 @@ export const DIFFERENCES: readonly Difference[] = [
     isInClient: true,
     why: "It lists every member of a blocking record, which has gained `error`.",
   },
+  {
+    release: "df9b334",
+    test: "every request is served to exactly the tokens that the guide names",
+    why: "It expects a row for every request of today's protocol, which has gained one.",
+  },
   ...["on Felix", "before deno_job_dependencies"].map((variant) => ({
     release: "df9b334",
     suite: "interop" as const,
