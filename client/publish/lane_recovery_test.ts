@@ -1,10 +1,10 @@
 // The order of publishes through an outage of their shard (spec/client.md §13.2).
 
-import type { ErrorCode } from "@felix/wire";
+import { type ErrorCode, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { assert, assertEquals } from "@std/assert";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
-import { connectTo } from "../testing/fixture.ts";
+import { connectTo, until } from "../testing/fixture.ts";
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const codeOf = (call: Promise<unknown>) =>
@@ -78,4 +78,55 @@ test("the failures of earlier calls do not shorten a call's back-offs", async ()
     await sleep(30);
   }
   assertEquals((await Promise.all(lives)).filter((ms) => ms < 300 || ms > 800), []);
+});
+
+/** The offsets of five publishes that are called at once. */
+async function burstTo(client: Awaited<ReturnType<typeof connectTo>>) {
+  const calls = [..."abcde"].map((text) => client.stream("orders").publish(text));
+  return (await Promise.all(calls)).map(({ offset }) => Number(offset));
+}
+
+test("after a lost answer, a refused publish is not overtaken, and then none waits", async () => {
+  let seen = 0;
+  await using broker = await ScriptedBroker.start({
+    publish(stream, { requestId }) {
+      if (++seen === 1) broker.drop();
+      if (seen === 2) stream.refusePublish(requestId, "shard_unavailable", "retry");
+      return seen <= 2 || seen > 7;
+    },
+  });
+  await using client = await connectTo(broker, { reconnect: {} });
+  assertEquals(await codeOf(client.stream("orders").publish("x")), "outcome_unknown");
+  assertEquals(await burstTo(client), [0, 1, 2, 3, 4]);
+  const unanswered = codeOf(burstTo(client));
+  await until(() => seen === 12);
+  broker.drop();
+  await unanswered;
+});
+
+test("a broker that takes over between two publishes stores them in call order", async () => {
+  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
+  await using former = await ScriptedBroker.start({}, { features });
+  let [leader, seen] = [former, 0];
+  await using next = await ScriptedBroker.start({
+    message(stream, message) {
+      if (message.type !== "shard_owners") return false;
+      const generation = leader === former ? 1n : 2n;
+      const owners = [{ shard: 0, generation, node_id: `n${generation}`, addr: leader.address }];
+      stream.send({ type: "shard_owners_view", owners, request_id: message.request_id });
+      return true;
+    },
+    publish(stream, { requestId }) {
+      if (leader === former || ++seen > 1) return false;
+      stream.refusePublish(requestId, "shard_unavailable", "retry");
+      return true;
+    },
+  }, { features });
+  await using client = await connectTo(next, { reconnect: {} });
+  while ((await client.stream("orders").publish("x")).broker !== former.address) await sleep(10);
+  leader = next;
+  await former.stop();
+  await sleep(100);
+  const offsets = await burstTo(client);
+  assertEquals(offsets.map((offset) => offset - offsets[0]), [0, 1, 2, 3, 4]);
 });

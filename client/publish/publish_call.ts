@@ -18,6 +18,11 @@ export interface CallLane {
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
   /** Set from a failure in an outage until the shard answers again. */
   recovery: LaneRecovery<PublishCall> | null;
+  /**
+   * Set from a lost connection or a change of leader until a publish has a known outcome. Only one
+   * is in flight meanwhile, since a broker that is taking over may refuse one and store the next.
+   */
+  isUnproven: boolean;
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;

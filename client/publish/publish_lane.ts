@@ -37,9 +37,12 @@ export class PublishLane implements CallLane {
   outstanding = 0;
   overQuota: CallLane["overQuota"] = null;
   recovery: CallLane["recovery"] = null;
+  isUnproven = false;
   readonly #host: LaneHost;
   readonly #queue: Deque<PublishCall> = new Deque();
   #writer: PublishWriter | null = null;
+  /** The broker of the previous writer, unless that one is still open and only forwards. */
+  #formerBroker: string | null = null;
   #binding = false;
   #draining = false;
   #stopRetry: (() => void) | undefined;
@@ -57,7 +60,7 @@ export class PublishLane implements CallLane {
   enqueue(call: PublishCall): void {
     if (this.recovery?.holds(call)) return;
     const writer = this.#writer;
-    if (writer !== null && this.#queue.size === 0 && this.#fits(writer)) {
+    if (writer !== null && this.#queue.size === 0 && !this.#awaitsProof && this.#fits(writer)) {
       this.outstanding++;
       writer.send(call);
       return;
@@ -85,7 +88,9 @@ export class PublishLane implements CallLane {
 
   /** Called when the stream (writer) that sends this queue's publishes has ended. */
   writerEnded(writer: PublishWriter): void {
-    if (this.#writer === writer) this.#writer = null;
+    if (this.#writer !== writer) return;
+    this.#writer = null;
+    this.#formerBroker = writer.broker;
   }
 
   /** Calls that wait for a publish stream, or for the end of an outage. */
@@ -103,6 +108,10 @@ export class PublishLane implements CallLane {
 
   #failQueued(error: FelixError): void {
     for (const call of this.#queue.takeAll()) call.fail(error);
+  }
+
+  get #awaitsProof(): boolean {
+    return this.isUnproven && this.recovery === null && this.outstanding > 0;
   }
 
   #fits(writer: PublishWriter): boolean {
@@ -129,9 +138,12 @@ export class PublishLane implements CallLane {
       if (this.#closedWith !== null) return;
       this.#writer = writer;
       this.viaOwner = viaOwner;
+      this.isUnproven ||= this.#formerBroker !== null && this.#formerBroker !== writer.broker;
+      this.#formerBroker = viaOwner ? writer.broker : null;
       writer.lanes.add(this);
       this.#drainTo(writer);
     } catch (error) {
+      this.isUnproven = true;
       const waiting = this.#queue.takeAll().filter((call) => call.state !== "done");
       const { retried, delayMs } = this.#host.bindFailed(this, waiting, error);
       for (const call of retried) this.#queue.push(call);
@@ -148,7 +160,8 @@ export class PublishLane implements CallLane {
 
   #drainTo(writer: PublishWriter): void {
     this.#draining = true;
-    for (let call = this.#queue.shift(); call !== undefined; call = this.#queue.shift()) {
+    while (this.#queue.size > 0 && !this.#awaitsProof) {
+      const call = this.#queue.shift()!;
       if (call.state === "done" || this.recovery?.holds(call)) continue;
       this.outstanding++;
       writer.send(call);

@@ -173,6 +173,7 @@ export class Publisher implements LaneHost, WriterHost {
       if (refusal.code === "stale_width") call.work.scope.route.forgetShardCount();
       const error = errorFromRefusal(refusal, context);
       call.attemptFailed(error);
+      call.work.lane!.isUnproven &&= error.outcomeUnknown;
       if (typeof refused === "object" && "offset_mismatch" in refused) {
         // Had an earlier attempt been stored, this one would be its duplicate.
         if (call.work.isDeduplicated) call.noneApplied();
@@ -187,6 +188,7 @@ export class Publisher implements LaneHost, WriterHost {
       return this.#failed(call, error);
     }
     counters.publish.acked++;
+    call.work.lane!.isUnproven = false;
     if (owner !== undefined) this.#forwarded(call, broker, owner);
     if (this.#probed.size > 0) this.#recovered(call);
     const result = resultOf(call, answer.offset, broker, owner !== undefined);
@@ -199,6 +201,7 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void {
+    call.work.lane!.isUnproven = true;
     const isFinal = cause instanceof FelixError && (call.effect === "once" || this.#core.closed);
     this.#failed(call, isFinal ? cause : lostAnswer(call, writer.broker, cause));
   }
