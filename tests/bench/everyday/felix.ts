@@ -30,12 +30,15 @@ const SUPPORT = ["dev_client", "servers", "clusters/machines", "clusters/operati
 const mode = Deno.env.get("FELIX_DURABLE_FSYNC_MODE");
 const MODE: Record<string, string> = mode ? { FELIX_DURABLE_FSYNC_MODE: mode } : {};
 
-/** Starts the servers of the checkout at `root`, whose client this process must have. */
+/**
+ * Starts the servers of the checkout at `root`, whose client this process must have. Returns a
+ * function that connects to them.
+ */
 export async function startFelix(
   resources: AsyncDisposableStack,
   servers: number,
   root = new URL("../../../", import.meta.url),
-): Promise<System> {
+): Promise<(name: string, transport: "tcp" | "quic") => Promise<System>> {
   const modules = SUPPORT.map((name) => import(`${root}tests/support/${name}.ts`));
   const support: Support = Object.assign({}, ...await Promise.all(modules));
   if (servers === 1) {
@@ -43,14 +46,18 @@ export async function startFelix(
     const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
     const options = { durable: true, catalog, env: MODE };
     const broker = resources.use(await support.DevBroker.start(options));
-    const client = resources.use(await support.connectTo(broker, { transport: "tcp" }));
-    return ["Felix", (row) => prepare(client, false, row)];
+    return async (name, transport) => {
+      const client = resources.use(await support.connectTo(broker, { transport }));
+      return [name, (row) => prepare(client, false, row)];
+    };
   }
   const NODE_OPTIONS = `--require ${import.meta.dirname}/count_promises.cjs`;
   const machines = resources.use(await support.Machines.create({ ...MODE, NODE_OPTIONS }));
   await support.found(machines);
-  const client = resources.use(await connect({ ...machines.admin, transport: "tcp" }));
-  return ["Felix", (row) => prepare(client, true, row), () => promisesOf(machines)];
+  return async (name, transport) => {
+    const client = resources.use(await connect({ ...machines.admin, transport }));
+    return [name, (row) => prepare(client, true, row), () => promisesOf(machines)];
+  };
 }
 
 /** Starts the client and the servers of the checkout in the folder `root`. */
@@ -110,7 +117,8 @@ async function promisesOf(machines: Machines): Promise<number> {
 
 if (import.meta.main) {
   await using resources = new AsyncDisposableStack();
-  const [, prepare] = await startFelix(resources, +Deno.args[0]!, pathToFileURL(`${Deno.cwd()}/`));
+  const over = await startFelix(resources, +Deno.args[0]!, pathToFileURL(`${Deno.cwd()}/`));
+  const [, prepare] = await over("Felix", "tcp");
   let [load, callers] = [null as Load | null, 0];
   sendLine({});
   for await (const line of linesOf(Deno.stdin.readable)) {

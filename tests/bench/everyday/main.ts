@@ -3,6 +3,7 @@
 // Every row has one Redis with fsync and without TLS. One broker is also compared with Redis with
 // TLS, and three servers with Valkey and JetStream on three. "Bare" does the same writes and fsyncs
 // with `node:tls` alone, one file a queue. `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
+// "Felix" uses TCP, and "QUIC" is a second client of the same servers.
 // "Control" is this checkout again, so its distance from 1.00 is the noise of a row.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
@@ -91,7 +92,7 @@ async function measure(row: Row, systems: readonly System[], rounds: number, rou
   // The warm-up takes turns too. Three brokers on few cores need this long for JIT compilation.
   for (let left = 3 * row.servers; left > 0; left--) {
     for (const [at, load] of loads.entries()) {
-      const isFelix = ["Felix", "Control", "Beside"].includes(names[at]!);
+      const isFelix = ["Felix", "QUIC", "Control", "Beside"].includes(names[at]!);
       if (isFelix || left === 1) await rateOf(load, row.callers, roundMs);
     }
   }
@@ -122,9 +123,13 @@ for (const servers of [1, 3]) {
   const own = rows.filter((row) => row.servers === servers);
   if (own.length === 0) continue;
   await using resources = new AsyncDisposableStack();
-  const ours = await startFelix(resources, servers);
+  const over = await startFelix(resources, servers);
+  const [ours, [, overQuic]] = [await over("Felix", "tcp"), await over("QUIC", "quic")];
+  // The two clients share the queues, so their workers would take each other's jobs.
+  const quic: System = ["QUIC", async (row) => row.kind === "work" ? null : await overQuic(row)];
   const systems = [
     ours,
+    quic,
     await startOtherFelix(resources, servers, "Control", ROOT),
     ...beside === undefined ? [] : [await startOtherFelix(resources, servers, "Beside", beside)],
     ...await oneRedis(resources, false),
