@@ -53,6 +53,9 @@ async function install(
   const source = new URL("deploy/npm/launcher.ts", REPOSITORY_ROOT).pathname;
   const transpile = ["transpile", "--quiet", "--source-map", "none", "--output"];
   await succeed(Deno.execPath(), [...transpile, `${folder.path}/launcher.js`, source]);
+  const memory = new URL("broker/memory/memory_limit.ts", REPOSITORY_ROOT).pathname;
+  const bundle = ["bundle", "--quiet", "--output", `${folder.path}/memory_limit.js`, memory];
+  await succeed(Deno.execPath(), bundle);
 }
 
 testWith("node", "a package that was not built names the command that builds it", async () => {
