@@ -128,5 +128,5 @@ test("a broker that takes over between two publishes stores them in call order",
   await former.stop();
   await sleep(100);
   const offsets = await burstTo(client);
-  assertEquals(offsets.map((offset) => offset - offsets[0]), [0, 1, 2, 3, 4]);
+  assertEquals(offsets.map((offset) => offset - offsets[0]!), [0, 1, 2, 3, 4]);
 });
