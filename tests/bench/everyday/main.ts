@@ -1,9 +1,8 @@
-// `deno task bench everyday [ROW...] [--beside CHECKOUT] [--smoke]`: ordinary code on the settings
-// of a new installation, where each caller awaits one call at a time. Felix uses TLS and fsync.
+// `deno task bench everyday [ROW...] [--beside CHECKOUT] [--smoke]`: callers that await each call,
+// on a new installation's settings, with TLS and fsync; "Felix" uses TCP, "QUIC" the same servers.
 // Every row has one Redis with fsync and without TLS. One broker is also compared with Redis with
 // TLS, and three servers with Valkey and JetStream on three. "Bare" does the same writes and fsyncs
 // with `node:tls` alone, one file a queue. `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
-// "Felix" uses TCP, and "QUIC" is a second client of the same servers.
 // "Control" is this checkout again, so its distance from 1.00 is the noise of a row.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
