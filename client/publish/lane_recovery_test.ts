@@ -130,3 +130,29 @@ test("a broker that takes over between two publishes stores them in call order",
   const offsets = await burstTo(client);
   assertEquals(offsets.map((offset) => offset - offsets[0]!), [0, 1, 2, 3, 4]);
 });
+
+test("after a lost answer, a publish without an ack waits for no answer", async () => {
+  let seen = 0;
+  await using broker = await ScriptedBroker.start({
+    publish() {
+      if (++seen === 1) broker.drop();
+      return true;
+    },
+  });
+  const client = await connectTo(broker, { reconnect: {} });
+  const stream = client.stream("orders");
+  assertEquals(await codeOf(stream.publish("x")), "outcome_unknown");
+  const unanswered = [codeOf(stream.publish("first"))];
+  const unacked = () => codeOf(stream.publish("x", { ack: "none", timeoutMs: 2000 }));
+  // One is called before there is a new connection, and one after.
+  const outcomes = [await unacked(), await unacked()];
+  const behindOutcome = await codeOf(stream.publish("second", { timeoutMs: 500 }));
+  unanswered.push(codeOf(stream.publish("third")));
+  outcomes.push(await unacked());
+  await sleep(100);
+  await client.close({ drainMs: 0 });
+  await Promise.all(unanswered);
+  assertEquals(outcomes, ["ok", "ok", "ok"]);
+  // Only "second" was never sent, and so its outcome is known.
+  assertEquals([behindOutcome, seen], ["timeout", 6]);
+});

@@ -43,6 +43,8 @@ export class PublishLane implements CallLane {
   #writer: PublishWriter | null = null;
   /** The broker of the previous writer, unless that one is still open and only forwards. */
   #formerBroker: string | null = null;
+  /** The sequence number of the latest call with `ack: "none"`. */
+  #lastUnacked = -1;
   #binding = false;
   #draining = false;
   #stopRetry: (() => void) | undefined;
@@ -59,8 +61,10 @@ export class PublishLane implements CallLane {
   /** Sends a call, or queues it until there is a publish stream to send it on. */
   enqueue(call: PublishCall): void {
     if (this.recovery?.holds(call)) return;
+    if (call.work.ack === 0) this.#lastUnacked = Math.max(this.#lastUnacked, call.work.sequence);
     const writer = this.#writer;
-    if (writer !== null && this.#queue.size === 0 && !this.#awaitsProof && this.#fits(writer)) {
+    const isNext = this.#queue.size === 0 && !this.#awaitsProof(call);
+    if (writer !== null && isNext && this.#fits(writer)) {
       this.outstanding++;
       writer.send(call);
       return;
@@ -110,8 +114,10 @@ export class PublishLane implements CallLane {
     for (const call of this.#queue.takeAll()) call.fail(error);
   }
 
-  get #awaitsProof(): boolean {
-    return this.isUnproven && this.recovery === null && this.outstanding > 0;
+  /** A call without an ack waits for no answer, so neither do those that must precede it. */
+  #awaitsProof(call: PublishCall): boolean {
+    return this.isUnproven && this.recovery === null && this.outstanding > 0 &&
+      call.work.sequence > this.#lastUnacked;
   }
 
   #fits(writer: PublishWriter): boolean {
@@ -160,7 +166,7 @@ export class PublishLane implements CallLane {
 
   #drainTo(writer: PublishWriter): void {
     this.#draining = true;
-    while (this.#queue.size > 0 && !this.#awaitsProof) {
+    while (this.#queue.size > 0 && !this.#awaitsProof(this.#queue.peek()!)) {
       const call = this.#queue.shift()!;
       if (call.state === "done" || this.recovery?.holds(call)) continue;
       this.outstanding++;
