@@ -63,6 +63,13 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "every request is served to exactly the tokens that the guide names",
     why: "It expects a row for every request of today's protocol, which has gained one.",
   },
+  {
+    release: "df9b334",
+    suite: "interop",
+    test: "a refused call has no effect",
+    isInClient: true,
+    why: "It expects the refusal of a read of `queue.keys`, which now only warns.",
+  },
   ...["on Felix", "before deno_job_dependencies"].map((variant) => ({
     release: "df9b334",
     suite: "interop" as const,
