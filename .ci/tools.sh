@@ -46,12 +46,17 @@ fetch_helm() { conda_install helm kubernetes-helm; }
 fetch_javac() { apt_install default-jdk-headless; }
 fetch_kcat() { apt_install kcat; }
 fetch_mvn() { apt_install maven; }
-fetch_nats-server() { apt_unpack nats-server; }
 fetch_nginx() { apt_unpack nginx; }
 fetch_npm() { echo "Install Node.js 20 or later, with npm." && false; }
 fetch_promtool() { apt_unpack promtool || apt_unpack prometheus; }
 fetch_python() { apt_install python3 python3-venv; }
 fetch_wine() { echo "Install Wine 10. V8 does not start under Debian 12's Wine 8." && false; }
+
+# Debian's is older than 2.11, and ignores `Nats-Expected-Last-Subject-Sequence-Subject`.
+fetch_nats-server() {
+  locate_tool go || fetch_go
+  GOBIN="$scratch/usr/bin" timeout 600 go install github.com/nats-io/nats-server/v2@v2.15.3
+}
 
 # PostgreSQL is installed without a cluster.
 fetch_postgres() {
