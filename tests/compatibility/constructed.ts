@@ -7,6 +7,7 @@ import type * as now from "@felix/client";
 import type { Kept } from "./kept.ts";
 import type * as v1 from "./released/55b7a79/client.ts";
 import type * as v3 from "./released/8a08cea/client.ts";
+import type * as v8 from "./released/9825f81/client.ts";
 import type * as v5 from "./released/9c3673e/client.ts";
 import type * as v0 from "./released/a769997/client.ts";
 import type * as v2 from "./released/baf0b31/client.ts";
@@ -81,4 +82,11 @@ export type Of070 = [
   Kept<v7.CacheStats, now.CacheStats>,
   Kept<v7.QueueSettings, now.QueueSettings>,
   Kept<v7.WorkflowJob, now.WorkflowJob>,
+];
+
+export type Of080 = [
+  Kept<v8.BatchRecord, now.BatchRecord>,
+  Kept<v8.BlockingRecord, now.BlockingRecord>,
+  Kept<v8.GroupDescription, now.GroupDescription>,
+  Kept<v8.PublishResult, now.PublishResult>,
 ];

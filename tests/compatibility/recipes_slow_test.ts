@@ -6,6 +6,7 @@ import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
 import * as v1 from "./recipes/55b7a79.ts";
 import * as v3 from "./recipes/8a08cea.ts";
+import * as v8 from "./recipes/9825f81.ts";
 import * as v5 from "./recipes/9c3673e.ts";
 import * as v0 from "./recipes/a769997.ts";
 import * as v2 from "./recipes/baf0b31.ts";
@@ -52,6 +53,10 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "a view in 0.7.0": [v7.view, ["true"]],
   "a wider queue in 0.7.0": [v7.widerQueue, ["200"]],
   "a wider stream in 0.7.0": [v7.widerStream, ["true"]],
+  "batches in 0.8.0": [v8.batches, ["17,18,21"]],
+  "an outbox in 0.8.0": [v8.outbox, ["0 true", "fulfilled"]],
+  "event sourcing in 0.8.0": [v8.eventSourcing, ["OffsetMismatchError"]],
+  "typed values in 0.8.0": [v8.typedValues, ["21"]],
 };
 
 function textOf(value: unknown): string {
