@@ -12,6 +12,11 @@ third_party=(tests/interop/{bullmq,socket_io,{nats_{subjects,writes},redis_cache
 own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simulation,support})
 # `crashes` runs these with every fault, so `scenarios` need not run their sample.
 crash_tests=(tests/simulation/{storage,raft/journal_test.ts})
+# Each commit tries other seeds in `--full`. A simulation prints how to replay one that fails.
+commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
+new_seed=$((16#${commit:0:7} + 1))
+# The gate runs these, so `scenarios` need not.
+found_faults=(tests/simulation/{service,failed_seeds_test.ts})
 
 step check gate main - deno task check
 step quick gate main - deno task test
@@ -54,15 +59,22 @@ step upgrade full quiet python deno task test-upgrade
 step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 2 --jobs 1
+step sim-service gate idle - deno task test "${found_faults[@]}"
 step sim-backup gate idle - deno task sim-backup --seeds 20
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
 step mutants-apply gate idle - deno task test tests/simulation/mutation_test.ts
-step scenarios full idle - deno task test tests/simulation "${crash_tests[@]/#/--ignore=}"
+step scenarios full idle - deno task test tests/simulation "${crash_tests[@]/#/--ignore=}" \
+  "${found_faults[@]/#/--ignore=}"
 step crashes full idle - deno task sim --crashes
 step raft-seeds full idle - deno task sim --seed 11 --seeds 90
 step replication-seeds full idle - deno task sim replication --seed 11 --seeds 90
 step cluster-seeds full idle - deno task sim cluster --seed 3 --seeds 3 --jobs 1
 step backup-seeds full idle - deno task sim-backup
+step raft-new-seeds full idle - deno task sim --seed "$new_seed" --minutes 2
+step replication-new-seeds full idle - deno task sim replication --seed "$new_seed" --minutes 2
+step cluster-new-seeds full idle - deno task sim cluster --seed "$new_seed" --minutes 5
+step service-new-seeds full idle - deno task sim service --seed "$new_seed" --minutes 5
+step backup-new-seeds full idle - deno task sim-backup --seed "$new_seed" --seeds 200
 step cluster-mutants full idle - deno task sim cluster --mutants
 step raft-mutants full idle - deno task sim --mutants
 step replication-mutants full idle - deno task sim replication --mutants

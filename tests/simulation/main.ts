@@ -1,21 +1,26 @@
 // Command line of the simulations: Raft by default, or shard replication with `replication`. Runs
 // one seed, or many on every core, and prints a failing seed with the command that replays it.
 // `--mutants` removes safeguards. `--crashes` simulates two power losses, and each disk fault, at
-// every point of every log. `cluster` simulates whole brokers and has its own flags.
+// every point of every log. `cluster` and `service` simulate whole brokers, with own flags.
 // deno-lint-ignore-file no-console -- a command that prints what came of it
 
 import { parseArgs } from "node:util";
 import { simulateMany } from "./many_seeds.ts";
 import { tryMutants } from "./mutation.ts";
+import * as raftProfiles from "./raft/profile.ts";
+import * as replicationProfiles from "./replication/profile.ts";
+import { SEED_FLAGS, seedsOf } from "./seeds.ts";
 import { CRASH_TESTS, SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
 
 if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
   console.log(`Usage: deno task sim [${Object.keys(SUBJECTS).join(" | ")}] [FLAG...]
        deno task sim cluster [FLAG...]   (flags: tests/simulation/cluster/README.md)
+       deno task sim service [FLAG...]   (flags: tests/simulation/service/README.md)
 
   --seed N        the first seed (default 1)
   --seeds N       how many seeds to run (default 200)
+  --minutes N     start new seeds for this much real time, and one for each profile at least
   --seconds N     simulated time of each seed
   --profile NAME  run only this kind of faults
   --twice         run each seed twice, and compare the traces
@@ -23,16 +28,27 @@ if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
   --crashes       simulate two power losses, and each disk fault, at every point of every log`);
   Deno.exit(0);
 }
+
+/** Ends the command without a stack trace if `error` is about a flag. */
+function refuseFlag(error: unknown): never {
+  if (!(error instanceof RangeError)) throw error;
+  console.error(error.message);
+  Deno.exit(2);
+}
+
 if (Deno.args[0] === "cluster") {
   const { main } = await import("./cluster/main.ts");
-  Deno.exit(await main(Deno.args.slice(1)));
+  Deno.exit(await main(Deno.args.slice(1)).catch(refuseFlag));
+}
+if (Deno.args[0] === "service") {
+  const { main } = await import("./service/main.ts");
+  Deno.exit(await main(Deno.args.slice(1)).catch(refuseFlag));
 }
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    seed: { type: "string", default: "1" },
-    seeds: { type: "string", default: "200" },
+    ...SEED_FLAGS,
     seconds: { type: "string", default: "" },
     twice: { type: "boolean", default: false },
     profile: { type: "string" },
@@ -42,7 +58,9 @@ const { values, positionals } = parseArgs({
 });
 const subject = (positionals[0] ?? "raft") as Subject;
 if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
-  console.error(`What is simulated is one of cluster, ${Object.keys(SUBJECTS).join(", ")}`);
+  console.error(
+    `What is simulated is one of cluster, service, ${Object.keys(SUBJECTS).join(", ")}`,
+  );
   Deno.exit(2);
 }
 if (values.crashes) {
@@ -56,13 +74,13 @@ if (values.crashes) {
 }
 if (values.mutants) Deno.exit(await tryMutants(subject, console.log) ? 0 : 1);
 
-const count = Number(values.seeds);
+const { PROFILES } = subject === "raft" ? raftProfiles : replicationProfiles;
+const seeds = await Promise.try(seedsOf, values, 200, PROFILES.length).catch(refuseFlag);
 const seconds = Number(values.seconds || (subject === "raft" ? 60 : 20));
 
 const started = performance.now();
 const { twice, profile } = values;
-const first = Number(values.seed);
-const result = await simulateMany({ subject, first, count, seconds, twice, profile });
+const result = await simulateMany({ subject, seeds, seconds, twice, profile });
 if (result.failed !== null) {
   console.error(`seed ${result.failed}: ${result.failure}`);
   const only = profile === undefined ? "" : ` --profile ${profile}`;
@@ -73,6 +91,7 @@ if (result.failed !== null) {
 }
 const tookSeconds = (performance.now() - started) / 1000;
 const { reports } = result;
+const count = reports.length;
 if (count === 1) console.log(reports[0]);
 const sum = (of: "events" | "acknowledged" | "elections") =>
   reports.reduce((total, report) => total + report[of], 0);

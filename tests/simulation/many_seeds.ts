@@ -4,8 +4,7 @@ import type { Task, TaskResult } from "./worker.ts";
 import type { Report } from "./report.ts";
 
 export interface Batch extends Omit<Task, "seed"> {
-  readonly first: number;
-  readonly count: number;
+  readonly seeds: Iterator<number, undefined>;
 }
 
 /** The result of simulating many seeds: the one that failed and why, or else all reports. */
@@ -13,26 +12,32 @@ export type BatchResult =
   | { readonly failed: number; readonly failure: string }
   | { readonly failed: null; readonly reports: readonly Report[] };
 
-/** Simulates `count` seeds from `first` on. */
-export async function simulateMany(batch: Batch): Promise<BatchResult> {
-  const { first, count, ...task } = batch;
+/** Simulates each of the seeds. */
+export async function simulateMany({ seeds, ...task }: Batch): Promise<BatchResult> {
   const { promise, resolve } = Promise.withResolvers<BatchResult>();
   const reports: Report[] = [];
-  let next = first;
-  const workers = Array.from({ length: Math.min(navigator.hardwareConcurrency, count) }, () => {
+  const workers: Worker[] = [];
+  let running = 0;
+  function give(worker: Worker | null): void {
+    const seed = seeds.next().value;
+    if (seed !== undefined) {
+      running++;
+      (worker ?? start()).postMessage({ seed, ...task });
+    }
+    if (running === 0) resolve({ failed: null, reports });
+  }
+  function start(): Worker {
     const worker = new Worker(new URL("./worker.ts", import.meta.url), { type: "module" });
-    const give = () => {
-      if (next < first + count) worker.postMessage({ seed: next++, ...task });
-    };
+    workers.push(worker);
     worker.onmessage = ({ data }: MessageEvent<TaskResult>) => {
       if ("failure" in data) return resolve({ failed: data.seed, failure: data.failure });
       reports.push(data.report);
-      if (reports.length === count) resolve({ failed: null, reports });
-      give();
+      running--;
+      give(worker);
     };
-    give();
     return worker;
-  });
+  }
+  for (let core = 0; core < navigator.hardwareConcurrency; core++) give(null);
   const result = await promise;
   for (const worker of workers) worker.terminate();
   return result;

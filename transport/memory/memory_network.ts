@@ -20,7 +20,7 @@ const FIRST_RETRY_MS = 1000;
 
 interface Socket extends Endpoint {
   readonly incoming: Inbox<IncomingConnection>;
-  readonly connections: Set<Connection>;
+  readonly connections: Set<MemoryConnection>;
 }
 
 /** A simulated network of hosts that reach each other by IP address and port. */
@@ -46,12 +46,29 @@ export class MemoryNetwork {
     }
   }
 
+  /** Breaks the connections that `host` has opened, as a proxy or firewall does that drops them. */
+  reset(host: MemoryHost): void {
+    for (const { connections } of this.#sockets.values()) {
+      for (const connection of connections) if (connection.remoteHost === host) connection.reset();
+    }
+  }
+
+  /** The bytes that `host` has written to the connections that it accepted, and not yet sent. */
+  unsentBytes(host: MemoryHost): number {
+    let total = 0;
+    for (const socket of this.#sockets.values()) {
+      if (socket.host !== host) continue;
+      for (const connection of socket.connections) total += connection.unsentBytes;
+    }
+    return total;
+  }
+
   #listen(host: MemoryHost, options: ListenOptions): Listener {
     const port = options.port || this.#nextPort++;
     const address = `${host.address}:${port}`;
     if (this.#sockets.has(address)) throw new TransportError("bind_failed", `${address} is in use`);
     const incoming = new Inbox<IncomingConnection>();
-    const connections = new Set<Connection>();
+    const connections = new Set<MemoryConnection>();
     const socket = { host, port, settings: connectionSettings(options), incoming, connections };
     this.#sockets.set(address, socket);
     return {

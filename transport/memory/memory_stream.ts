@@ -17,6 +17,8 @@ export interface StreamCarrier {
 }
 
 export class MemoryStream implements ByteStream {
+  /** The bytes of the writes that wait for credit. */
+  blockedBytes = 0;
   readonly #carrier: StreamCarrier;
   readonly #received: Uint8Array[] = [];
   #hasReceivedEnd = false;
@@ -61,8 +63,10 @@ export class MemoryStream implements ByteStream {
 
   write(bytes: Uint8Array): Promise<void> {
     if (!this.#isWriting) return Promise.reject(this.#writeFailure ?? finishedError());
+    this.blockedBytes += bytes.length;
     this.#lastWrite = this.#lastWrite.then(async () => {
       while (this.#creditBytes <= 0 && this.#writeFailure === null) await this.#nextChange();
+      this.blockedBytes -= bytes.length;
       if (this.#writeFailure !== null) throw this.#writeFailure;
       if (bytes.length === 0) return;
       const copy = new Uint8Array(bytes);

@@ -50,7 +50,8 @@ export const EVICTING_BYTES = 2000;
 const IN_FLIGHT_RECORDS = 50;
 const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 
-type Machine = SimulatedBroker | SimulatedControlPlane;
+/** A broker, the control plane or a client. */
+type Machine = { readonly process: SimulatedProcess };
 
 /** Like `eventually`, with the time to move a machine's shards one by one over a slow link. */
 function whileMoving(what: string, problem: () => Promise<string | null>): Promise<void> {

@@ -21,7 +21,7 @@ export function drawPath(random: Random): Path {
 export type Distance = (
   from: string,
   to: string,
-) => { readonly link: MemoryLink; readonly delayMs: number } | undefined;
+) => { readonly link: MemoryLink | undefined; readonly delayMs: number } | undefined;
 
 /** Puts the address `far` behind one link to the other `addresses`. */
 export function distance(far: string, addresses: readonly string[], path: Path): Distance {

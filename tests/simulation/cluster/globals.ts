@@ -1,6 +1,6 @@
-// Replaces this thread's timers, clocks and randomness with those of the calling simulated process,
-// so that production code runs unchanged and deterministically. It cannot be undone: only the
-// simulation's own worker calls it. Imports from `node:timers` and `node:crypto` are not replaced.
+// Replaces this thread's timers, clocks, randomness and RSS with those of the calling simulated
+// process, so that production code runs unchanged and deterministically. It cannot be undone: only
+// the simulation's worker calls it. Imports from `node:timers` and `node:crypto` are not replaced.
 
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { currentProcess } from "./scheduler.ts";
@@ -11,12 +11,15 @@ import { currentProcess } from "./scheduler.ts";
  */
 const MAX_REMEMBERED_KEYS = 100;
 
-/** Virtualizes time and randomness, and disables the real `fetch`. */
+/** Virtualizes time, randomness and memory, and disables the real `fetch`. */
 export function virtualizeGlobals(): void {
   virtualizeTimers();
   virtualizeClocks();
   virtualizeCrypto();
   Math.random = () => currentProcess()!.scheduler.random.next();
+  Deno.memoryUsage = () => {
+    return { rss: currentProcess()!.residentBytes, heapTotal: 0, heapUsed: 0, external: 0 };
+  };
   globalThis.fetch = () => Promise.reject(new TypeError("a simulation has no real network"));
   // Workers send stack traces to the broker, so a seed would depend on the checkout's path.
   const prepareStackTrace = (error: Error, frames: object[]): string =>

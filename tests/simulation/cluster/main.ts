@@ -4,6 +4,7 @@
 
 import { parseArgs } from "node:util";
 import { tryMutants } from "../mutation.ts";
+import { isSingleSeed, positiveInteger, SEED_FLAGS, seedsOf } from "../seeds.ts";
 import { type FaultName, FAULTS } from "./faults.ts";
 import { formatProfile, parseProfile, profileOf } from "./profile.ts";
 import { findScenarios } from "./scenario.ts";
@@ -14,10 +15,8 @@ export async function main(args: string[]): Promise<number> {
   const { values } = parseArgs({
     args,
     options: {
-      seed: { type: "string" },
-      seeds: { type: "string" },
+      ...SEED_FLAGS,
       seconds: { type: "string" },
-      minutes: { type: "string" },
       faults: { type: "string" },
       profile: { type: "string" },
       scenario: { type: "string" },
@@ -35,37 +34,25 @@ export async function main(args: string[]): Promise<number> {
     console.error(`--faults takes none, or some of ${names}`);
     return 2;
   }
-  const first = Number(values.seed ?? 1);
-  const isTimed = values.minutes !== undefined;
-  const usual = isTimed ? Number.MAX_SAFE_INTEGER : values.seed === undefined ? 50 : 1;
-  const maxSeeds = Number(values.seeds ?? usual);
-  const minutes = Number(values.minutes ?? Number.MAX_SAFE_INTEGER);
-  const [seconds, jobs] = [Number(values.seconds ?? 30), Number(values.jobs)];
-  if (
-    ![first, maxSeeds, minutes, seconds, jobs].every((value) =>
-      Number.isInteger(value) && value > 0
-    )
-  ) {
-    console.error("--seed, --seeds, --minutes, --seconds and --jobs take positive integers");
-    return 2;
-  }
-  const profile = parseProfile(values.profile ?? "");
-  const isTraced = values.seed !== undefined && values.seeds === undefined && !isTimed;
+  const isTraced = isSingleSeed(values);
   if (values.scenario !== undefined) {
-    const count = Number(values.seeds ?? 1);
-    return await playScenarios(values.scenario, first, count, isTraced, values["fail-fast"]);
+    return await playScenarios(values.scenario, seedsOf(values, 1), isTraced, values["fail-fast"]);
   }
+  const seeds = seedsOf(values, isTraced ? 1 : 50);
+  const seconds = positiveInteger("seconds", values.seconds ?? "30");
+  const jobs = positiveInteger("jobs", values.jobs);
+  const profile = parseProfile(values.profile ?? "");
   const output = values.history ? "history" : isTraced ? "logs" : "none";
   const flags = (["seconds", "faults", "profile"] as const)
     .map((name) => values[name] === undefined ? "" : ` --${name} ${values[name]}`).join("");
 
   const failed: number[] = [];
   const total = { simulatedMs: 0, operations: 0 };
-  let next = first;
+  let count = 0;
   await Promise.all(Array.from({ length: jobs }, async () => {
     using simulator = new Simulator();
-    while (next - first < maxSeeds && performance.now() < minutes * 60_000) {
-      const seed = next++;
+    for (const seed of seeds) {
+      count++;
       const task: Task = { seed, seconds, faults, profile, output };
       const outcome = await simulator.run(task);
       const violations = [...outcome.violations];
@@ -84,9 +71,9 @@ export async function main(args: string[]): Promise<number> {
       ].join("\n"));
     }
   }));
-  const count = next - first;
+  const first = Number(values.seed ?? 1);
   console.log(
-    `${count - failed.length} of ${count} seeds passed (${first} to ${next - 1}); ` +
+    `${count - failed.length} of ${count} seeds passed (${first} to ${first + count - 1}); ` +
       `${total.operations} operations in ` +
       `${Math.round(total.simulatedMs / 1000)} simulated seconds, ` +
       `${Math.round(performance.now() / 1000)} real seconds`,
@@ -97,8 +84,7 @@ export async function main(args: string[]): Promise<number> {
 
 async function playScenarios(
   pattern: string,
-  first: number,
-  count: number,
+  seeds: Iterable<number>,
   isTraced: boolean,
   failsFast: boolean,
 ) {
@@ -110,7 +96,7 @@ async function playScenarios(
   using simulator = new Simulator();
   const output = isTraced ? "logs" : "none";
   let code = 0;
-  for (let seed = first; seed < first + count; seed++) {
+  for (const seed of seeds) {
     for (const scenario of scenarios) {
       if (failsFast && code !== 0) return code;
       const { violations } = await simulator.run({ ...scenario, seed, output });

@@ -32,6 +32,8 @@ export class Scheduler {
   readonly partitions = new Set<(from: string, to: string) => boolean>();
   /** The process that ran last, and so the source of an unhandled rejection. */
   lastProcess: SimulatedProcess | null = null;
+  /** The resident memory of a process that has nothing to send. */
+  idleResidentBytes = 200 * 2 ** 20;
   /** Unix time of virtual time 0. */
   startMs = Date.UTC(2025, 0, 1);
   /** Whether any wall clock has been wrong, in which case expiries and delays may be wrong too. */
@@ -97,6 +99,11 @@ export class SimulatedProcess implements MemoryHost {
 
   get isDead(): boolean {
     return this.#state === "dead";
+  }
+
+  /** The process's simulated RSS, which grows with what its clients have not yet taken. */
+  get residentBytes(): number {
+    return this.scheduler.idleResidentBytes + this.scheduler.network.unsentBytes(this);
   }
 
   nowMs(): number {

@@ -4,6 +4,7 @@
 import { describeHistory } from "../../history/report.ts";
 import { PollTimeout, sleep } from "../../support/poll.ts";
 import { Random } from "../random.ts";
+import { serviceScenario, type ServiceTask } from "../service/service.ts";
 import { SCRATCH, SimulatedCluster } from "./cluster.ts";
 import { setCompactionFloor } from "./workload/compaction.ts";
 import { drawPath } from "./distance.ts";
@@ -27,6 +28,9 @@ export interface Task {
   /** Output: nothing, the processes' logs, or also every client call. */
   readonly output: "none" | "logs" | "history";
 }
+
+/** Anything that the simulated cluster runs. */
+export type AnyTask = Task | ScenarioTask | ServiceTask;
 
 export interface Outcome {
   readonly timeline: readonly string[];
@@ -87,8 +91,13 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   };
 }
 
-export async function play(task: ScenarioTask, print: (line: string) => void): Promise<Outcome> {
-  const scenario: Scenario = (await import(task.module)).SCENARIOS[task.name];
+export async function play(
+  task: ScenarioTask | ServiceTask,
+  print: (line: string) => void,
+): Promise<Outcome> {
+  const scenario: Scenario = "plan" in task
+    ? serviceScenario(task.plan)
+    : (await import(task.module)).SCENARIOS[task.name];
   const profile = { ...SCENARIO_PROFILE, ...scenario.profile };
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
   scheduler.startMs = scenario.startMs ?? scheduler.startMs;

@@ -2,8 +2,7 @@
 // worker or spins without advancing virtual time fails, and the next seed gets a new worker.
 
 import process from "node:process";
-import type { ScenarioTask } from "./scenario.ts";
-import type { Outcome, Task } from "./simulation.ts";
+import type { AnyTask, Outcome } from "./simulation.ts";
 import type { SpinWatch } from "./spin_watch.ts";
 import { type Sample, TimeLimits } from "./time_limits.ts";
 
@@ -13,7 +12,7 @@ export class Simulator implements Disposable {
   #worker: Worker | null = null;
 
   /** Runs one task. Calls must not overlap. */
-  async run(task: Task | ScenarioTask): Promise<Outcome> {
+  async run(task: AnyTask): Promise<Outcome> {
     const progress = newProgress();
     const failure = Promise.withResolvers<never>();
     const limitMs = 600_000 + ("seconds" in task ? 5000 * task.seconds : 0);
@@ -48,7 +47,7 @@ export class Simulator implements Disposable {
     this.#worker = null;
   }
 
-  #send(task: Task | ScenarioTask, watch: SpinWatch): Promise<Outcome> {
+  #send(task: AnyTask, watch: SpinWatch): Promise<Outcome> {
     const { promise, resolve, reject } = Promise.withResolvers<Outcome>();
     this.#worker?.postMessage({ task, watch });
     const url = new URL("./worker.ts", import.meta.url);

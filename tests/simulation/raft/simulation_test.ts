@@ -8,8 +8,8 @@ import { World } from "./world.ts";
 
 Deno.test("raft simulation: every profile passes for 30 s and replays exactly", async () => {
   const first = Math.floor(Math.random() * 1_000_000);
-  const count = PROFILES.length;
-  const result = await simulateMany({ subject: "raft", first, count, seconds: 30, twice: true });
+  const seeds = PROFILES.keys().map((index) => first + index);
+  const result = await simulateMany({ subject: "raft", seeds, seconds: 30, twice: true });
   const failure = result.failed === null ? "" : `seed ${result.failed}: ${result.failure}`;
   assertEquals(failure, "");
 });

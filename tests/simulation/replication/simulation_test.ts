@@ -7,8 +7,8 @@ import { PROFILES } from "./profile.ts";
 
 Deno.test("replication: every profile passes for 20 s and replays exactly", async () => {
   const first = Math.floor(Math.random() * 1_000_000);
-  const which = { first, count: PROFILES.length, seconds: 20, twice: true };
-  const result = await simulateMany({ subject: "replication", ...which });
+  const seeds = PROFILES.keys().map((index) => first + index);
+  const result = await simulateMany({ subject: "replication", seeds, seconds: 20, twice: true });
   const failure = result.failed === null ? "" : `seed ${result.failed}: ${result.failure}`;
   assertEquals(failure, "");
 });

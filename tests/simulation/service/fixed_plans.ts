@@ -1,0 +1,88 @@
+// One plan for each fault that the service simulation has found. The gate runs them all. A plan
+// whose fault is known must still fail, so that the list cannot outlive the fault.
+
+import type { Plan } from "./plan.ts";
+
+export interface FixedPlan {
+  readonly plan: Plan;
+  /** Set while the fault is not mended. */
+  readonly known?: {
+    /** Matches the fault's violations. */
+    readonly violation: RegExp;
+    /** Whether a drawn plan can meet the fault. */
+    readonly affects: (plan: Plan) => boolean;
+  };
+}
+
+const USUAL: Plan = {
+  kinds: ["publish"],
+  rate: 100,
+  keys: 1,
+  brokers: 3,
+  roundTripMs: 40,
+  deadline: 200,
+  disturbance: "move",
+  lastsMs: 500,
+  readers: 16,
+  downloadBytes: 4_000_000,
+  residentMiB: 200,
+  rest: "off",
+};
+
+const ALONE: Plan = { ...USUAL, brokers: 1, disturbance: "reset" };
+const CROWD: Plan = { ...ALONE, kinds: ["read"], rate: 20, disturbance: "crowd" };
+const always = (): boolean => true;
+const isLoaded = ({ rest }: Plan): boolean => rest !== "none";
+
+export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
+  "pace: hits of one busy key take one round trip": {
+    plan: { ...ALONE, kinds: ["getOrSet"], roundTripMs: 150 },
+    known: { violation: /^pace of getOrSet/, affects: always },
+  },
+  "pace: touches of one key do not wait for each other": {
+    plan: { ...ALONE, kinds: ["get", "touch"] },
+    known: { violation: /^pace/, affects: ({ kinds }) => kinds.includes("touch") },
+  },
+  "pace: distant adds build no standing queue": {
+    plan: { ...USUAL, kinds: ["add"], rate: 200, roundTripMs: 10 },
+    known: { violation: /^pace of add/, affects: always },
+  },
+  "continuity: a reset fails no read of a key that is being written": {
+    plan: { ...ALONE, kinds: ["get", "put"], rate: 400 },
+    known: { violation: /^continuity of get/, affects: always },
+  },
+  "recovery: a publisher with a short timeout outlives a restart": {
+    plan: { ...ALONE, rate: 400, roundTripMs: 150, deadline: 5, disturbance: "restart" },
+    known: { violation: /^recovery of (publish|atLeastOnce|withId)/, affects: always },
+  },
+  "recovery: a busy counter follows its leader": {
+    plan: { ...USUAL, kinds: ["count"], rate: 400 },
+    known: { violation: /^(recovery|order) of count/, affects: always },
+  },
+  "order: publishes keep their order in a move": {
+    plan: { ...USUAL, rate: 400 },
+    known: { violation: /^order of (publish|atLeastOnce|withId)/, affects: always },
+  },
+  "isolation: slow downloads delay no small read": {
+    plan: CROWD,
+    known: { violation: /^isolation/, affects: always },
+  },
+  "isolation: slow downloads delay no small read when memory is short": {
+    plan: { ...CROWD, residentMiB: 340 },
+    known: { violation: /^isolation/, affects: always },
+  },
+  "rest: leaders stay although one shard makes its disk slow": {
+    plan: { ...USUAL, kinds: ["read"], rate: 20, rest: "busyShard" },
+    known: { violation: /^rest/, affects: isLoaded },
+  },
+  "rest: leaders stay although each shard makes its disk slower": {
+    plan: { ...USUAL, kinds: ["read"], rate: 20, rest: "eachShard" },
+    known: { violation: /^rest/, affects: isLoaded },
+  },
+};
+
+/** Whether a violation in a run of `plan` is that of a known fault. */
+export function isKnown(plan: Plan, violation: string): boolean {
+  return Object.values(FIXED_PLANS)
+    .some(({ known }) => known?.violation.test(violation) && known.affects(plan));
+}
