@@ -45,7 +45,6 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   },
   "pace: distant adds build no standing queue": {
     plan: { ...USUAL, kinds: ["add"], rate: 200, roundTripMs: 10 },
-    known: { violation: /^pace of add/, affects: always },
   },
   "continuity: a reset fails no read of a key that is being written": {
     plan: { ...ALONE, kinds: ["get", "put"], rate: 400 },
