@@ -13,6 +13,8 @@ export const DENO_FEATURE_UPLOAD_PROGRESS = 0x20;
  * Bit of `deno_features`: a request on a key may have `follows`, and a clear `first` and `keep`.
  */
 export const DENO_FEATURE_KEY_ORDER = 0x80;
+/** Bit of `deno_features`: publishes and touches keep their order among the calls in flight. */
+export const DENO_FEATURE_CALL_ORDER = 0x400;
 /** The whole payload of a frame that reports an upload's progress. It answers no request. */
 const UPLOAD_PROGRESS = 2;
 
