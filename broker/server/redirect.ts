@@ -1,12 +1,12 @@
 // Redirects clients to the broker that serves a shard (spec/wire.md §4.10).
 
 import { encodeMessage, FEATURE_REDIRECT } from "@felix/wire";
-import type { ByteWriter } from "@felix/wire";
+import type { ByteWriter, Message } from "@felix/wire";
 import type { StreamShard } from "../core/mod.ts";
 import type { ClusterView, NamedShard } from "./cluster_view.ts";
 import { offers } from "./negotiation.ts";
 import type { ClientInfo } from "./negotiation.ts";
-import { encodeError } from "./refusal.ts";
+import { errorMessage } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
 export function namesOf({ stream, index }: StreamShard): NamedShard {
@@ -52,11 +52,16 @@ export function notServed(
   };
 }
 
-/** Appends a refusal, as a `not_leader` redirect if the client supports that. */
-export function encodeRedirect(refusal: Refusal, client: ClientInfo, out: ByteWriter): void {
+/** A refusal, as a `not_leader` redirect if the client supports that. */
+export function redirectMessage(refusal: Refusal, client: ClientInfo): Message {
   const { leader } = refusal;
   if (leader === undefined || !offers(client, FEATURE_REDIRECT)) {
-    return encodeError(refusal, client.readsCodes, out);
+    return errorMessage(refusal, client.readsCodes);
   }
-  encodeMessage({ type: "not_leader", ...leader }, out);
+  return { type: "not_leader", ...leader };
+}
+
+/** Appends the `redirectMessage` of a refusal. */
+export function encodeRedirect(refusal: Refusal, client: ClientInfo, out: ByteWriter): void {
+  encodeMessage(redirectMessage(refusal, client), out);
 }

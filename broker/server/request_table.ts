@@ -2,7 +2,7 @@
 // handler. Publishes, subscriptions and topology queries are in `session_requests.ts`.
 
 import type { JobContent, Message } from "@felix/wire";
-import { clearKeys, listKeys, reportUsage, touchKey } from "./caches/cache_shard_requests.ts";
+import { clearKeys, listKeys, reportUsage } from "./caches/cache_shard_requests.ts";
 import * as claims from "./queues/claim_requests.ts";
 import * as dependencies from "./queues/dependency_requests.ts";
 import * as finished from "./queues/finished_requests.ts";
@@ -66,6 +66,7 @@ export const REQUESTS: RequestTable = {
   cache_delete: { ...WRITE_KEY, inMemory: "always" },
   cache_put_if: { ...WRITE_KEY, inMemory: "baseline" },
   cache_delete_if: { ...WRITE_KEY, inMemory: "baseline" },
+  "deno.cache_touch": { ...WRITE_KEY, inMemory: "always" },
   counter_get: READ_KEY,
   counter_add: WRITE_KEY,
   "deno.counter_add_expiring": { ...WRITE_KEY, feature: "deno_counter_expiry" },
@@ -73,7 +74,6 @@ export const REQUESTS: RequestTable = {
   "deno.cache_keys": { owner: "handler", inMemory: "always", bytes: LIST.bytes, handle: listKeys },
   "deno.cache_clear": { ...SURVEY, handle: clearKeys },
   "deno.cache_stats": { owner: "handler", inMemory: "always", handle: reportUsage },
-  "deno.cache_touch": { owner: "handler", inMemory: "always", handle: touchKey },
 
   stream_read: READ,
   offset_for_time: READ,

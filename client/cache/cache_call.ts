@@ -9,6 +9,7 @@ import type {
 import type { FeatureName } from "../config/features.ts";
 import type { Call, CallWork } from "../call/call.ts";
 import type { Effect } from "../call/retry_policy.ts";
+import type { Broker } from "../connection/broker.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 import type { KeyTurns, Turn, TurnKind } from "./key_turns.ts";
@@ -19,6 +20,7 @@ export type CacheKind =
   | "get"
   | "put"
   | "delete"
+  | "touch"
   | "counterAdd"
   | "counterGet"
   | "counterDelete"
@@ -38,6 +40,7 @@ const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly t
     get: { operation: "cache.get", turn: "read" },
     put: { operation: "cache.put", turn: "put" },
     delete: { operation: "cache.delete", turn: "alone" },
+    touch: { operation: "cache.touch", turn: "touch" },
     entry: { operation: "cache.entry", turn: "read" },
     putIf: { operation: "cache.putIf", turn: "alone" },
     deleteIf: { operation: "cache.deleteIf", turn: "alone" },
@@ -71,8 +74,8 @@ export interface SendingStream {
   readonly usable: boolean;
   /** Whether `call` or an earlier request is unanswered, even if its caller has given up. */
   owes(call: CacheCall): boolean;
-  /** Whether `call` may be sent behind requests of other kinds on its key. */
-  keepsOrderOf(call: CacheCall): boolean;
+  /** Whether `call` may be sent behind `last` with `follows`. */
+  keepsOrderOf(call: CacheCall, last: CacheCall): boolean;
   send(call: CacheCall, requestId: number, nowMs: number, follows?: number): void;
 }
 
@@ -102,6 +105,8 @@ export class CacheRequest implements CallWork {
   isOfLoad = false;
   /** The stream of the latest attempt. */
   stream: SendingStream | null = null;
+  /** The brokers that have redirected the present attempt of a touch. */
+  visited: readonly Broker[] | null = null;
 
   /**
    * `mayRepeat` allows a retry after an unknown outcome. `other` supplies the message and required
@@ -122,6 +127,10 @@ export class CacheRequest implements CallWork {
   /** Whether the request has a version in its response. */
   get isVersioned(): boolean {
     return this.other?.feature === "cacheConditional";
+  }
+
+  get keepsClass(): "always" | undefined {
+    return this.kind === "touch" ? "always" : undefined;
   }
 
   get turnKind(): TurnKind {

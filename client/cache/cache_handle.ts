@@ -1,6 +1,7 @@
 // The public cache API. A miss is `null`, never an error (spec/client.md §9). Arguments are
 // validated here, before a request is created.
 
+import type { CacheConditionResultMessage, Message } from "@felix/wire";
 import { isLeaseKey, MUTEX_SUFFIX } from "@felix/wire/internal";
 import { fromUtf8, requireKey, requireText, toBytes } from "../internal/bytes.ts";
 import { checkTimeout } from "../call/call_guard.ts";
@@ -22,7 +23,7 @@ import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
 import { type CacheStats, statsOf } from "./cache_stats.ts";
-import { clearKeys, touchKey } from "./shard_writes.ts";
+import { clearKeys } from "./clear_keys.ts";
 import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
 import { Versioned } from "./versioned.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
@@ -396,7 +397,19 @@ export class FelixCache implements VersionedCache {
     this.#core.hooks.optionNames.check(operation, options, known.TOUCH);
     this.#check(operation, key, null, options);
     const ttlMs = wholeTtl(options.ttlMs ?? undefined, operation);
-    return await touchKey(this.#context, this.#scope, { key, ttlMs }, options);
+    const message = (request_id: bigint): Message => ({
+      type: "deno.cache_touch",
+      tenant_id: this.#core.settings.tenant,
+      namespace: this.namespace,
+      cache: this.name,
+      key,
+      request_id,
+      ...ttlMs !== null && { ttl_ms: BigInt(ttlMs) },
+    });
+    const other = { feature: "unsupported", message } as const;
+    const request = new CacheRequest(this.#scope, "touch", key, true, null, null, other);
+    // The cast is safe: `CacheStream` rejects a response of any other type.
+    return (await this.#engine.request(request, options) as CacheConditionResultMessage).applied;
   }
 
   async clear(options: CacheClearOptions = {}): Promise<number> {

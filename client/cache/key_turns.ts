@@ -7,8 +7,8 @@ import { Deque } from "../internal/deque.ts";
 /** The map of lanes is copied after at least this many deletions. */
 const RENEWAL_DELETIONS = 1024;
 
-/** Calls of one kind on a key may be in flight together at any broker, unless it is `alone`. */
-export type TurnKind = "read" | "put" | "add" | "alone";
+/** Reads, puts or adds on a key may be in flight together at any broker. */
+export type TurnKind = "read" | "put" | "add" | "touch" | "alone";
 
 /** One call's place among the calls on its key. */
 export class Turn<Call> {
@@ -16,6 +16,10 @@ export class Turn<Call> {
   /** The number of the first turn in this one's run of turns of the same kind. */
   run = 0;
   isSent = false;
+  /** The first turn on the key that was called together with this one, without an `await`. */
+  first: Turn<Call> = this;
+  /** On such a first turn: the number of the newest of those writes whose outcome is unknown. */
+  unknown = -1;
 
   constructor(
     readonly lane: Lane<Call>,
@@ -38,8 +42,13 @@ class Lane<Call> {
   turns = 0;
   /** The number of the newest put that a broker has acknowledged. */
   stored = -1;
-  /** The number of the newest write that has or may have taken effect. */
+  /** The number of the newest write that has or may have taken effect. Touches do not count. */
   written = -1;
+  /** Like `written`, but without the writes that were reported with an unknown outcome. */
+  promised = -1;
+  /** The tick of the newest call, and the first turn of that tick. */
+  tick = -1;
+  first: Turn<Call> | null = null;
   /** The newest run in which a call has succeeded. */
   answeredRun = -1;
   /** While calls of several kinds are in flight: the last turn before the newest run. */
@@ -59,14 +68,14 @@ class Lane<Call> {
   constructor(readonly key: string) {}
 }
 
-/** An action that takes its turn on a key, or on all keys with a prefix. */
+/** An action that takes its turn on all keys with a prefix. */
 export class Barrier<Call> {
   readonly turns = new Set<Turn<Call>>();
   /** The earlier barriers and the keys that it still waits for. */
   blockers = 1;
   readonly followers: Barrier<Call>[] = [];
 
-  constructor(readonly prefix: string | null, readonly begin: () => void) {}
+  constructor(readonly prefix: string, readonly begin: () => void) {}
 
   unblock(): void {
     if (--this.blockers > 0) return;
@@ -94,7 +103,7 @@ export class KeyTurns<Call> {
   readonly #host: TurnHost<Call>;
   #lanes = new Map<string, Lane<Call>>();
   #deletions = 0;
-  /** The barriers with a prefix, oldest first. */
+  /** The barriers, oldest first. */
   readonly #barriers = new Set<Barrier<Call>>();
 
   constructor(host: TurnHost<Call>) {
@@ -106,10 +115,16 @@ export class KeyTurns<Call> {
     return this.#lanes.size;
   }
 
-  /** Adds a call. The caller starts it if its turn is `running`, and otherwise calls `advance`. */
-  enter(key: string, kind: TurnKind, call: Call): Turn<Call> {
+  /**
+   * Adds a call. The caller starts it if its turn is `running`, and otherwise calls `advance`.
+   * Calls that a program makes without an `await` between them have the same `tick`.
+   */
+  enter(key: string, kind: TurnKind, call: Call, tick: number): Turn<Call> {
     const lane = this.#laneOf(key);
     const turn = new Turn(lane, lane.turns++, kind, call);
+    if (lane.tick !== tick) lane.first = null;
+    lane.tick = tick;
+    turn.first = lane.first ??= turn;
     if (!lane.waiting?.size && mayBegin(turn)) begin(turn);
     else (lane.waiting ??= new Deque()).push(turn);
     return turn;
@@ -129,10 +144,20 @@ export class KeyTurns<Call> {
     if (lane.waiting?.size) this.advance(turn);
   }
 
-  /** Notes that an attempt has ended without a result, and whether it may have taken effect. */
+  /** Notes that a call will be sent again, and whether it may have taken effect already. */
   failed({ lane, kind, number }: Turn<Call>, isInDoubt: boolean): void {
     lane.isBroken = true;
-    if (isInDoubt && kind !== "read") lane.written = Math.max(lane.written, number);
+    if (!isInDoubt || !changesValue(kind)) return;
+    lane.written = Math.max(lane.written, number);
+    lane.promised = Math.max(lane.promised, number);
+  }
+
+  /** Notes that a sent call has failed for its caller, and whether it may have taken effect. */
+  rejected({ lane, kind, number, first }: Turn<Call>, isInDoubt: boolean): void {
+    lane.isBroken = true;
+    if (!isInDoubt || !changesValue(kind)) return;
+    lane.written = Math.max(lane.written, number);
+    first.unknown = Math.max(first.unknown, number);
   }
 
   /** Ends a call's turn, whether it has begun or not. */
@@ -140,7 +165,10 @@ export class KeyTurns<Call> {
     const { lane, kind, number } = turn;
     if (hasSucceeded && turn.state === "running") {
       if (kind === "put") lane.stored = Math.max(lane.stored, number);
-      if (kind !== "read") lane.written = Math.max(lane.written, number);
+      if (changesValue(kind)) {
+        lane.written = Math.max(lane.written, number);
+        lane.promised = Math.max(lane.promised, number);
+      }
       lane.answeredRun = Math.max(lane.answeredRun, turn.run);
       if (lane.boundary === turn && !lane.isBroken) lane.boundary = null;
     }
@@ -151,7 +179,7 @@ export class KeyTurns<Call> {
   /** Starts a failed call again, as soon as that keeps the order. */
   retry(turn: Turn<Call>): void {
     const { lane } = turn;
-    if (turn.kind !== "put" && lane.boundary === null) return this.#host.start(turn.call!);
+    if (turn.kind === "read" && lane.boundary === null) return this.#host.start(turn.call!);
     stop(turn, "waiting");
     (lane.refused ??= []).push(turn);
     this.advance(turn);
@@ -166,7 +194,7 @@ export class KeyTurns<Call> {
     lane.isAdvancing = false;
     if (lane.running > 0) return;
     // A map's outgrown tables keep their lanes until a full collection, and must not keep values.
-    lane.last = lane.boundary = null;
+    lane.last = lane.boundary = lane.first = null;
     if (this.#lanes.get(lane.key) !== lane) return;
     this.#lanes.delete(lane.key);
     // Deletions make a map reallocate its table, in the old generation once the map has aged.
@@ -176,19 +204,13 @@ export class KeyTurns<Call> {
   }
 
   /**
-   * Calls `run` once the earlier calls on the target's keys have settled. Later calls on them wait
-   * until `lift` is called, which may also be before `run`.
+   * Calls `run` once the earlier calls on the keys with `prefix` have settled. Later calls on them
+   * wait until `lift` is called, which may also be before `run`.
    */
-  barrier(
-    target: { readonly key: string } | { readonly prefix: string },
-    run: () => void,
-  ): Barrier<Call> {
-    const prefix = "prefix" in target ? target.prefix : null;
+  barrier(prefix: string, run: () => void): Barrier<Call> {
     const barrier = new Barrier<Call>(prefix, run);
-    const lanes = "key" in target
-      ? [this.#laneOf(target.key)]
-      : [...this.#lanes.values()].filter(({ key }) => key.startsWith(target.prefix));
-    if (prefix !== null) this.#follow(barrier, prefix);
+    const lanes = [...this.#lanes.values()].filter(({ key }) => key.startsWith(prefix));
+    this.#follow(barrier, prefix);
     for (const lane of lanes) this.#block(lane, barrier);
     barrier.unblock();
     return barrier;
@@ -211,7 +233,7 @@ export class KeyTurns<Call> {
   /** Makes `barrier` wait for the earlier ones whose keys may be among its own. */
   #follow(barrier: Barrier<Call>, prefix: string): void {
     for (const earlier of this.#barriers) {
-      if (!earlier.prefix!.startsWith(prefix) && !prefix.startsWith(earlier.prefix!)) continue;
+      if (!earlier.prefix.startsWith(prefix) && !prefix.startsWith(earlier.prefix)) continue;
       barrier.blockers++;
       earlier.followers.push(barrier);
     }
@@ -229,7 +251,7 @@ export class KeyTurns<Call> {
     this.#lanes.set(key, lane);
     if (this.#barriers.size === 0) return lane;
     for (const barrier of this.#barriers) {
-      if (key.startsWith(barrier.prefix!)) this.#block(lane, barrier);
+      if (key.startsWith(barrier.prefix)) this.#block(lane, barrier);
     }
     return lane;
   }
@@ -254,7 +276,7 @@ export class KeyTurns<Call> {
       lane.waiting!.shift();
       return true;
     }
-    if (next.number < (next.kind === "read" ? lane.written : lane.answeredRun)) {
+    if (isOvertaken(next)) {
       this.#host.giveUp(next.call!);
       return true;
     }
@@ -276,7 +298,11 @@ export class KeyTurns<Call> {
     if (next.call === null || last.call === null || last.state !== "running") return false;
     const isMixed = lane.boundary !== null || !continuesRun(next);
     if (isMixed && (lane.isBroken || lane.sent < lane.running)) return false;
-    if (!this.#host.follow(next.call, last.call, isMixed ? lane.firstId : undefined)) return false;
+    // An add returns the sum so far, so it must not overtake a refused one if a broker can tell.
+    const isOrdered = isMixed || next.kind === "add";
+    const isSent = (isOrdered && this.#host.follow(next.call, last.call, lane.firstId)) ||
+      (!isMixed && this.#host.follow(next.call, last.call, undefined));
+    if (!isSent) return false;
     lane.waiting!.shift();
     // A request that cannot be encoded has failed already.
     if (next.state === "waiting") begin(next);
@@ -299,8 +325,19 @@ function mayBegin<Call>({ lane, kind }: Turn<Call>): boolean {
   return kind === "read" && lane.last!.kind === "read" && lane.boundary === null;
 }
 
+function changesValue(kind: TurnKind): boolean {
+  return kind !== "read" && kind !== "touch";
+}
+
+/** Whether a later call has or may have taken effect, so that this one must not be sent again. */
+function isOvertaken<Call>({ lane, kind, number, first }: Turn<Call>): boolean {
+  if (kind === "read") return number < Math.max(lane.promised, first.unknown);
+  return number < lane.answeredRun || (kind === "touch" && number < lane.written);
+}
+
 function continuesRun<Call>({ lane, kind }: Turn<Call>): boolean {
-  return lane.running > 0 && kind !== "alone" && kind === lane.last!.kind;
+  if (kind === "alone" || kind === "touch") return false;
+  return lane.running > 0 && kind === lane.last!.kind;
 }
 
 function begin<Call>(turn: Turn<Call>): void {

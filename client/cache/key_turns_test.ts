@@ -89,10 +89,10 @@ function simulate(all: Call[], rule: Rule, pick: (count: number) => number) {
   };
   const make = (call: Call) => {
     if (call.kind === "clear") {
-      call.barrier = turns.barrier({ prefix: call.key }, () => start(call));
+      call.barrier = turns.barrier(call.key, () => start(call));
       return;
     }
-    call.turn = turns.enter(call.key, call.kind, call);
+    call.turn = turns.enter(call.key, call.kind, call, 0);
     if (call.turn.state === "running") start(call);
     else turns.advance(call.turn);
   };
@@ -145,11 +145,11 @@ Deno.test("a call or a barrier that ends while it waits holds up no later one", 
     giveUp() {},
   };
   const turns = new KeyTurns<string>(host);
-  const first = turns.enter("a", "put", "first");
-  const cancelled = turns.enter("a", "alone", "cancelled");
-  const barrier = turns.barrier({ prefix: "" }, () => started.push("barrier"));
-  turns.enter("a", "read", "last");
-  turns.enter("b", "read", "other");
+  const first = turns.enter("a", "put", "first", 0);
+  const cancelled = turns.enter("a", "alone", "cancelled", 0);
+  const barrier = turns.barrier("", () => started.push("barrier"));
+  turns.enter("a", "read", "last", 0);
+  turns.enter("b", "read", "other", 0);
   turns.leave(cancelled, false);
   turns.lift(barrier);
   assertEquals(started, ["other"]);
@@ -168,8 +168,8 @@ Deno.test("a lost read is not repeated if a later write may have been applied", 
     follow: () => true,
     supersede() {},
   });
-  const read = turns.enter("a", "read", "read");
-  const put = turns.enter("a", "put", "put");
+  const read = turns.enter("a", "read", "read", 0);
+  const put = turns.enter("a", "put", "put", 0);
   turns.sent(read, {}, 1);
   for (const turn of [read, put]) turns.failed(turn, true);
   for (const turn of [read, put]) turns.retry(turn);

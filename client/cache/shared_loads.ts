@@ -14,6 +14,7 @@ import { isArrayBuffer, isBytes } from "../internal/realm.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 import { type FailFast, STORE_TIMEOUT_MS } from "./fail_fast.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
+import { SharedReads } from "./shared_reads.ts";
 
 const OPERATION = "cache.getOrSet";
 /** After this many loads of other clients without a value, a waiter runs its own loader. */
@@ -41,10 +42,16 @@ interface Load {
   readonly abort: AbortController;
   result?: Promise<Uint8Array>;
   callers: number;
+  /** Whether any caller has come after the first. */
+  isJoined: boolean;
   /** The number of the last call that began before the value was known to be current. */
   covered: number;
   /** Whether the load has tried to store its value, and could not. */
   isUnstored: boolean;
+  /** Set from the start of the loader until its put: asks whether the key is still unwritten. */
+  isCurrent: (() => Promise<boolean>) | null;
+  /** That question, once this client is about to write the key. */
+  checking: Promise<void> | null;
 }
 
 /** What a load knows of its callers. */
@@ -58,6 +65,7 @@ interface Callers {
 /** The loads in flight of one client. */
 export class SharedLoads {
   readonly #loads = new Map<string, Load>();
+  readonly #reads = new SharedReads();
   #calls = 0;
 
   /** Joins the load of a key, or starts one. `options` end only this caller's wait. */
@@ -74,32 +82,42 @@ export class SharedLoads {
     };
     const unwatch = watchCall(options, reject, expire);
     const number = ++this.#calls;
+    const { failFast } = request;
     // A call that came too late for an unstored value loads its own, even in an outage.
     let mustLoad = false;
-    for (;;) {
-      const running = this.#loads.get(id);
-      const load: Load = running ?? this.#start(id, request, mustLoad);
-      load.callers++;
-      try {
-        // The running load may be waiting for a request that it sent before an outage was noticed.
-        const result = running && !mustLoad
-          ? request.failFast.run(OPERATION, () => load.result!)
-          : load.result!;
-        const value = await Promise.race([result, ended]);
-        if (this.#loads.get(id) === load) this.#loads.delete(id);
-        mustLoad = load.isUnstored;
-        if (number > load.covered) continue;
-        unwatch?.();
-        return new Uint8Array(value);
-      } catch (error) {
-        unwatch?.();
-        throw error;
-      } finally {
-        if (--load.callers === 0) {
+    try {
+      for (;;) {
+        if (!mustLoad && !this.#loads.has(id)) {
+          const read = failFast.run(
+            OPERATION,
+            () => this.#reads.read(id, () => getCached(request)),
+          );
+          const cached = await Promise.race([read, ended]);
+          if (cached !== null) return new Uint8Array(cached);
+        }
+        const running = this.#loads.get(id);
+        const load: Load = running ?? this.#start(id, request, mustLoad);
+        load.callers++;
+        load.isJoined ||= running !== undefined;
+        try {
+          // The running load may be waiting for a request that it sent before an outage was noticed.
+          const result = running && !mustLoad
+            ? failFast.run(OPERATION, () => load.result!)
+            : load.result!;
+          const value = await Promise.race([result, ended]);
           if (this.#loads.get(id) === load) this.#loads.delete(id);
-          load.abort.abort();
+          if (number > load.covered) await Promise.race([load.checking, ended]);
+          if (number <= load.covered) return new Uint8Array(value);
+          mustLoad = load.isUnstored;
+        } finally {
+          if (--load.callers === 0) {
+            if (this.#loads.get(id) === load) this.#loads.delete(id);
+            load.abort.abort();
+          }
         }
       }
+    } finally {
+      unwatch?.();
     }
   }
 
@@ -108,17 +126,43 @@ export class SharedLoads {
    * callers do not join it.
    */
   invalidate(cache: LoadCache, key: string): void {
-    if (this.#loads.size > 0) this.#loads.delete(idOf(cache, key));
+    if (this.#loads.size === 0 && this.#reads.isIdle) return;
+    const id = idOf(cache, key);
+    this.#reads.invalidate(id);
+    this.#detach(id);
   }
 
   /** Does what `invalidate` does for every key that begins with `prefix`. */
   invalidateAll(cache: LoadCache, prefix: string): void {
     const start = idOf(cache, prefix);
-    for (const id of this.#loads.keys()) if (id.startsWith(start)) this.#loads.delete(id);
+    this.#reads.invalidateAll(start);
+    for (const id of this.#loads.keys()) if (id.startsWith(start)) this.#detach(id);
+  }
+
+  /**
+   * No put will show that the load's value is current for those who joined it. A read that precedes
+   * this client's write can: it finds the same miss, unless another client has written the key.
+   */
+  #detach(id: string): void {
+    const load = this.#loads.get(id);
+    this.#loads.delete(id);
+    if (!load?.isCurrent || !load.isJoined) return;
+    const calls = this.#calls;
+    load.checking = load.isCurrent().then((isCurrent) => {
+      if (isCurrent) load.covered = Math.max(load.covered, calls);
+    });
   }
 
   #start(id: string, request: LoadRequest, mustLoad: boolean): Load {
-    const load: Load = { abort: new AbortController(), callers: 0, covered: 0, isUnstored: false };
+    const load: Load = {
+      abort: new AbortController(),
+      callers: 0,
+      isJoined: false,
+      covered: 0,
+      isUnstored: false,
+      isCurrent: null,
+      checking: null,
+    };
     this.#loads.set(id, load);
     load.result = getOrLoad(request, load, {
       mustLoad,
@@ -129,11 +173,27 @@ export class SharedLoads {
           Promise.resolve().then(() => this.#calls),
           ask(),
         ]);
-        if (answer !== null) load.covered = covered;
+        if (answer !== null) load.covered = Math.max(load.covered, covered);
         return answer;
       },
     });
     return load;
+  }
+}
+
+/** The deadline of the requests that make one step of a load. */
+function newRound({ failFast }: LoadRequest): CallGuard {
+  const round = new CallGuard(OPERATION, {}, STORE_TIMEOUT_MS, failFast);
+  round.isRead = true;
+  return round;
+}
+
+async function getCached(request: LoadRequest): Promise<Uint8Array | null> {
+  const round = newRound(request);
+  try {
+    return await request.cache.get(request.key, { signal: round.signal });
+  } finally {
+    round.dispose();
   }
 }
 
@@ -163,8 +223,7 @@ async function getOrLoad(
   let round: CallGuard | undefined;
   const nextRound = (): CallOptions => {
     round?.dispose();
-    round = new CallGuard(OPERATION, {}, STORE_TIMEOUT_MS, request.failFast);
-    round.isRead = true;
+    round = newRound(request);
     return { signal: round.signal };
   };
   let limit = nextRound();
@@ -175,7 +234,9 @@ async function getOrLoad(
         await unlessAborted(pause, signal);
         limit = nextRound();
       }
-      const cached = await covering(() => cache.get(key, limit));
+      // The caller that starts a load has just missed, unless it must load.
+      const hasMissed = polls === 0 && !mustLoad;
+      const cached = hasMissed ? null : await covering(() => cache.get(key, limit));
       if (cached !== null) return cached;
       signal.throwIfAborted();
       if (await lock.acquire(null, limit)) break;
@@ -200,6 +261,11 @@ async function getOrLoad(
     const miss = await valueOrMiss().catch((error) => goOnUnstored(error, mustLoad));
     if (typeof miss === "object") return miss;
     signal.throwIfAborted();
+    if (typeof miss === "bigint") {
+      load.isCurrent = () =>
+        request.cache.getOrMiss(key, { timeoutMs: STORE_TIMEOUT_MS })
+          .then((found) => found === miss, () => false);
+    }
     const value = await covering(() => runLoader(request, signal)).finally(() =>
       limit = nextRound()
     );
@@ -211,6 +277,7 @@ async function getOrLoad(
           operation: OPERATION,
         });
       }
+      load.isCurrent = null;
       const options = ttlMs === null ? limit : { ...limit, ttlMs };
       if (await covering(() => cache.putVersioned(key, value, miss, options)) !== null) {
         return value;

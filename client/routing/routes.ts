@@ -5,11 +5,12 @@ import { parseAdvertisedAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import type { Broker } from "../connection/broker.ts";
+import type { Broker, Workload } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
 import { isLeaderChange } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import type { ShardOwner } from "../types.ts";
 import { LeaderSearch } from "./leader_search.ts";
 import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
@@ -28,6 +29,13 @@ const ASK_AGAIN_MS = 5000;
 const PROBE_PAUSE_DIALS = 2;
 /** Interval between background dials of a leader that was reached before, and may be restarting. */
 const PROBE_AGAIN_MS = 1000;
+
+/** A shard's leader, as a broker has reported it. */
+interface Leader {
+  readonly nodeId: string;
+  readonly addr: string | undefined | null;
+  readonly generation: bigint;
+}
 
 export class Routes {
   readonly #core: ClientCore;
@@ -118,21 +126,46 @@ export class Routes {
   }
 
   /** Caches the leader that a broker has reported for a shard. */
-  learn(
-    route: Route,
-    shard: number,
-    leader: { nodeId: string; addr: string | undefined | null; generation: bigint },
-  ): boolean {
-    const advertised = parseAdvertisedAddress(leader.addr) ??
-      this.#brokers.addressOfNode(leader.nodeId);
-    if (advertised === null) return false;
-    const { address } = this.#brokers.broker(advertised);
+  learn(route: Route, shard: number, leader: Leader): boolean {
+    const address = this.#brokerOf(leader)?.address;
+    if (address === undefined) return false;
     const reportedMs = monotonicMs();
     const known = route.owner(shard);
     if (known && known.generation < leader.generation && known.address.text !== address.text) {
       this.#brokers.broker(known.address).replacedMs = reportedMs;
     }
     return route.learn(shard, { address, generation: leader.generation, reportedMs });
+  }
+
+  /**
+   * Handles the report that the broker at `by` has forwarded a request to `leader`. Forwarding
+   * works, so the shard moves only once a connection is open, with a later report.
+   */
+  forwarded(route: Route, shard: number, by: string, leader: Leader): void {
+    const broker = this.#brokerOf(leader);
+    if (broker === null) return;
+    const workload = route.kind === "cache" ? "cache" : "publish";
+    if (broker.pool(workload).anyOpen === undefined) {
+      void this.#tryConnect(broker, workload);
+      return;
+    }
+    // Forget it even if its generation is newer: the stream or cache may have been recreated.
+    route.forget(shard, by);
+    this.learn(route, shard, leader);
+  }
+
+  #brokerOf({ nodeId, addr }: Leader): Broker | null {
+    const advertised = parseAdvertisedAddress(addr) ?? this.#brokers.addressOfNode(nodeId);
+    return advertised === null ? null : this.#brokers.broker(advertised);
+  }
+
+  #tryConnect(broker: Broker, workload: Workload): Promise<boolean> {
+    return broker.tryConnect(workload, this.#probePauseMs(broker));
+  }
+
+  #probePauseMs({ negotiated }: Broker): number {
+    const { dialTimeoutMs } = this.#core.settings;
+    return negotiated === null ? PROBE_PAUSE_DIALS * dialTimeoutMs : PROBE_AGAIN_MS;
   }
 
   /** Handles a failed request: asks other brokers for the leaders if they may have changed. */
@@ -154,10 +187,7 @@ export class Routes {
     this.#lookUpUnrouted();
     for (const broker of this.#brokers.brokers) {
       if (this.#hasKnownOwners) this.#silent.check(broker, nowMs);
-      if (broker.isUnreached && this.#leadsAny(broker)) {
-        const pauseMs = PROBE_PAUSE_DIALS * this.#core.settings.dialTimeoutMs;
-        broker.probe(broker.negotiated === null ? pauseMs : PROBE_AGAIN_MS);
-      }
+      if (broker.isUnreached && this.#leadsAny(broker)) broker.probe(this.#probePauseMs(broker));
       if (!broker.hasSlowDial || broker.isOutOfReach) continue;
       broker.cancelOutdatedDials();
       for (const route of this.#routes.values()) {
@@ -172,10 +202,19 @@ export class Routes {
       const isUnknown = !route.ownersLoaded && route.owner(shard) === undefined;
       // The answer would move calls from a working proxy or alias to the advertised address.
       if (isUnknown && this.#brokers.entry.connected && !this.#brokers.isEntryUnlisted) {
-        void this.#quietly(route, () => this.#loadOwners(route));
+        void this.#quietly(route, () => this.#loadReachedOwners(route, shard));
       }
     }
     this.#unrouted.clear();
+  }
+
+  /** Caches the owners only if that of `shard` accepts a connection, since its calls work now. */
+  async #loadReachedOwners(route: Route, shard: number): Promise<void> {
+    const owners = await this.#askOwners(route);
+    const owner = owners.find((each) => each.shard === shard);
+    const broker = owner === undefined ? null : this.#brokerOf(owner);
+    if (broker?.connected === false && !await this.#tryConnect(broker, "event")) return;
+    for (const each of owners) this.learn(route, each.shard, each);
   }
 
   #leadsAny({ address }: Broker): boolean {
@@ -235,12 +274,16 @@ export class Routes {
   }
 
   async #loadOwners(route: Route): Promise<void> {
-    if (!this.#hasKnownOwners) return;
+    for (const owner of await this.#askOwners(route)) this.learn(route, owner.shard, owner);
+  }
+
+  async #askOwners(route: Route): Promise<readonly ShardOwner[]> {
+    if (!this.#hasKnownOwners) return [];
     route.ownersAskedMs = monotonicMs();
     route.ownersLoaded = true;
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);
     if (route.kind === "cache" && owners.length > 0) route.shardCount = owners.length;
-    for (const owner of owners) this.learn(route, owner.shard, owner);
+    return owners;
   }
 
   async #quietly(route: Route, run: () => Promise<void>): Promise<void> {

@@ -45,6 +45,8 @@ export function localCommitter(log: SegmentLog): LogCommitter {
 
 /** A write that is appended to the log and then applied to an index. */
 export interface Write {
+  /** What `prepare` must wait for, and later writes with it; asked again afterwards. Never rejects. */
+  waitsFor?(): Promise<void> | null;
   /**
    * Builds the write's record. Called once, in the order of submission. Returns the payload to
    * append at `offset`, or `null` to write nothing; then neither `apply` nor `fail` is called.
@@ -174,7 +176,13 @@ export class OrderedWrites {
     while (
       taken < gathered.length && records.length < MAX_BATCH_RECORDS && bytes < MAX_BATCH_BYTES
     ) {
-      const write = gathered[taken++]!;
+      const write = gathered[taken]!;
+      const needed = write.waitsFor?.();
+      if (needed) {
+        this.#hold(needed);
+        break;
+      }
+      taken++;
       const payload = write.prepare(first + records.length);
       if (payload === null) continue;
       bytes += payload.length;

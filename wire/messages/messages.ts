@@ -60,6 +60,7 @@ import type {
   CacheDeleteIfMessage,
   CacheDeleteMessage,
   CacheEventMessage,
+  CacheForwardedMessage,
   CacheGetMessage,
   CacheKeyPageMessage,
   CacheKeysMessage,
@@ -292,6 +293,7 @@ export type Message =
   | CacheUsageMessage
   | WatchProgressMessage
   | CacheClearedMessage
+  | CacheForwardedMessage
   | JobAddMessage
   | JobAddStrictMessage
   | JobAddedMessage

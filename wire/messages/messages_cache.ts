@@ -235,7 +235,7 @@ export interface CacheKeyPageMessage extends WithRequestId {
 }
 
 /** Replaces a key's TTL; answered by `cache_condition_result`, applied if the key has a value. */
-export interface CacheTouchMessage extends AboutKey, WithRequestId {
+export interface CacheTouchMessage extends InKeyOrder, WithRequestId {
   /** Message type. */
   readonly type: "deno.cache_touch";
   /** Time to live in milliseconds; if unset, the value never expires. */
@@ -266,6 +266,24 @@ export interface CacheClearedMessage extends WithRequestId {
   readonly count: number;
   /** The `after` of the next slice; absent if no further key matches. */
   readonly next?: string;
+}
+
+/** Names the leader to which a cache request was forwarded. It answers no request. */
+export interface CacheForwardedMessage {
+  /** Message type. */
+  readonly type: "deno.cache_forwarded";
+  /** The cache's namespace. */
+  readonly namespace: string;
+  /** The cache's name. */
+  readonly cache: string;
+  /** The shard of the request's key. */
+  readonly shard: number;
+  /** The leader's node id. */
+  readonly node_id: string;
+  /** The leader's address for clients, if it is known. */
+  readonly addr?: string;
+  /** The leader's generation. */
+  readonly generation: bigint;
 }
 
 /** Tells a watch that it has received every change of its keys below `offset`. */

@@ -191,6 +191,16 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("key", TEXT),
     required("request_id", U64),
     optional("ttl_ms", U64),
+    optional("follows", U64),
+  ),
+  message(
+    "deno.cache_forwarded",
+    required("namespace", TEXT),
+    required("cache", TEXT),
+    required("shard", U32),
+    required("node_id", TEXT),
+    optional("addr", TEXT),
+    required("generation", U64),
   ),
   message(
     "deno.cache_clear",

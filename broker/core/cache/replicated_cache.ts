@@ -97,8 +97,7 @@ export class ReplicatedCache {
   }
 
   touch(key: string, ttlMs: number | null, nowMs: number): Promise<boolean> {
-    // Whether anything was appended is not known, so leadership is always confirmed.
-    return write(this.quorum, () => this.log.touch(key, ttlMs, nowMs), () => false);
+    return write(this.quorum, () => this.log.touch(key, ttlMs, nowMs), (hasValue) => hasValue);
   }
 
   beginClear(prefix: string): Promise<void> {

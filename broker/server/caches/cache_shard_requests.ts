@@ -1,12 +1,7 @@
 // The cache requests that only a shard's leader serves, and that other brokers redirect
 // (spec/wire.md §4.6). The cursor of a listing or clearing is a key, so any leader can go on.
 
-import type {
-  CacheClearMessage,
-  CacheKeysMessage,
-  CacheStatsMessage,
-  CacheTouchMessage,
-} from "@felix/wire";
+import type { CacheClearMessage, CacheKeysMessage, CacheStatsMessage } from "@felix/wire";
 import { isLeaseKey } from "@felix/wire/internal";
 import { CacheStore, ReplicatedCache } from "../../core/mod.ts";
 import type { ServedCache } from "../../core/mod.ts";
@@ -14,9 +9,7 @@ import { notServed } from "../redirect.ts";
 import { notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
-import { conditionResult } from "./cache_answers.ts";
-import { cacheForbidden, coversKey, coversPrefix, keyPermissions } from "./cache_permissions.ts";
-import { cacheShardOf } from "./cache_shard.ts";
+import { cacheForbidden, coversPrefix, keyPermissions } from "./cache_permissions.ts";
 
 const MAX_KEYS = 10_000;
 /** How many keys one `deno.cache_clear` deletes, which takes a few milliseconds. */
@@ -25,7 +18,7 @@ const CLEAR_KEYS = 2000;
 const MAX_UNITS = 512 * 1024;
 
 type Shard = CacheStore | ServedCache;
-type ShardRequest = Omit<CacheKeysMessage, "type" | "limit"> | CacheTouchMessage;
+type ShardRequest = Omit<CacheKeysMessage, "type" | "limit">;
 
 /** The shard that a request names, if the client has `action` on its keys and this broker leads. */
 function shardOf(
@@ -36,15 +29,11 @@ function shardOf(
   const { tenant_id: tenant, namespace, cache: name } = request;
   const named = { kind: "cache", tenant, namespace, name } as const;
   const keys = keyPermissions(context, client.grants, action, named);
-  const isCovered = "key" in request
-    ? coversKey(keys, request.key)
-    : coversPrefix(keys, request.prefix);
-  if (!isCovered) return cacheForbidden(client, action, named);
+  if (!coversPrefix(keys, request.prefix)) return cacheForbidden(client, action, named);
   const cache = context.catalog.caches.find(tenant, namespace, name);
   if (cache === undefined) return notInCatalog(context, "cache", tenant, namespace, name);
-  const { shards } = cache.definition;
-  const shard = "key" in request ? cacheShardOf(request.key, shards) : request.shard;
-  if (shard >= shards) return REFUSAL.shardRange;
+  const { shard } = request;
+  if (shard >= cache.definition.shards) return REFUSAL.shardRange;
   const served = cache.logs === null ? cache.shards[shard]! : cache.logs[shard]!.served;
   if (served === null || cache.elsewhere.has(shard)) return notServed(context, { ...named, shard });
   return served;
@@ -98,22 +87,6 @@ export async function clearKeys(request: CacheClearMessage, call: Call): Reply {
   call.context.metrics.cache.deletes += count;
   const next = page.more && { next: page.keys.at(-1)! };
   return { type: "deno.cache_cleared", request_id: request.request_id, count, ...next };
-}
-
-export async function touchKey(request: CacheTouchMessage, call: Call): Reply {
-  const { context, client } = call;
-  const { key, ttl_ms } = request;
-  const shard = shardOf(request, "cache.write", call);
-  if ("code" in shard) return shard;
-  const wallMs = context.wallMs();
-  const ttlMs = ttl_ms === undefined ? null : Number(ttl_ms);
-  // A durable cache stores the value again, so that counts against the quotas.
-  const log = shard instanceof ReplicatedCache ? shard.log : shard;
-  const bytes = log instanceof CacheStore ? 0 : log.find(key, wallMs)?.bytes ?? 0;
-  const refusal = context.quotas?.of(client.grants)?.write(1, bytes, bytes > 0);
-  if (refusal) return refusal;
-  context.metrics.cache.puts++;
-  return conditionResult(request, await shard.touch(key, ttlMs, wallMs), null);
 }
 
 export function reportUsage(request: CacheStatsMessage, call: Call): Reply {

@@ -9,6 +9,7 @@ import type {
   CacheGetMessage,
   CachePutIfMessage,
   CachePutMessage,
+  CacheTouchMessage,
   CounterAddExpiringMessage,
   CounterAddMessage,
   CounterDeleteMessage,
@@ -34,7 +35,7 @@ import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { encodeError } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
-import { storageRefusal } from "../storage_refusal.ts";
+import { repeatableRefusal, storageRefusal } from "../storage_refusal.ts";
 
 /** Bytes charged for a pending response, in addition to its value. */
 const ANSWER_BYTES = 256;
@@ -122,6 +123,14 @@ export class LogCacheRequests {
     this.#put(log, key, value, null, requestId);
   }
 
+  /** Replaces the TTL of a value of about `bytes`. */
+  touch(request: CacheTouchMessage, log: ServedCache, ttlMs: number | null, bytes: number): void {
+    this.#notePut(bytes);
+    const write = log.touch(request.key, ttlMs, this.#context.wallMs());
+    const answer = (hasValue: boolean) => this.#send(conditionResult(request, hasValue, null));
+    this.#add(request, request.type, ANSWER_BYTES + bytes, write, answer, repeatableRefusal);
+  }
+
   /** Serves a request to the shard `log`. Without `mayRead`, a write's response has no value. */
   serve(
     request: LogCacheRequest,
@@ -146,7 +155,7 @@ export class LogCacheRequests {
       }
       case "cache_put_if": {
         const { key, value, ttl_ms, condition } = request;
-        this.#notePut(value);
+        this.#notePut(value.length);
         const when = condition === "absent" ? condition : { version: Number(condition.version) };
         const ttlMs = ttl_ms === undefined ? null : Number(ttl_ms);
         const write = log.putIf(key, value, ttlMs, when, now);
@@ -185,7 +194,7 @@ export class LogCacheRequests {
     ttlMs: number | null,
     requestId: bigint | undefined,
   ): void {
-    this.#notePut(value);
+    this.#notePut(value.length);
     const write = log.put(key, value, ttlMs, this.#context.wallMs());
     this.#add(
       { key, request_id: requestId },
@@ -257,18 +266,19 @@ export class LogCacheRequests {
     bytes: number,
     work: Promise<Result>,
     answer: (result: Result) => void,
+    refusalOf: typeof storageRefusal = storageRefusal,
   ): void {
     let refusal: Refusal;
     this.#answers.add(bytes, work, answer, () => this.#fail(refusal), (error) => {
-      refusal = storageRefusal(this.#context, operation, error);
+      refusal = refusalOf(this.#context, operation, error);
       this.#order.failed(request, refusal);
     });
   }
 
-  #notePut(value: Uint8Array): void {
+  #notePut(bytes: number): void {
     this.#context.metrics.cache.puts++;
     if (this.#answers.owed === 0) this.#pendingPutBytes = 0;
-    this.#pendingPutBytes = Math.max(this.#pendingPutBytes, value.length);
+    this.#pendingPutBytes = Math.max(this.#pendingPutBytes, bytes);
   }
 
   /** The charge for a pending response that will hold the value of `key`. */

@@ -3,12 +3,13 @@
 // the stream's ordered, bounded queue.
 
 import { encodeMessage } from "@felix/wire";
-import type { Message } from "@felix/wire";
+import type { CacheTouchMessage, Message } from "@felix/wire";
+import { DENO_FEATURE_CALL_ORDER } from "@felix/wire/internal";
 import { cacheOk, cacheValue, conditionResult, counterValue } from "../caches/cache_answers.ts";
 import { type KeyOrder, OUT_OF_TURN } from "../caches/key_order.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
-import type { CacheForward } from "./types.ts";
+import type { CacheForward, ForwardTarget } from "./types.ts";
 import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { LogCacheRequest } from "../caches/log_cache_requests.ts";
 import { readsVersion } from "../negotiation.ts";
@@ -22,6 +23,8 @@ import type { Refusal } from "../refusal.ts";
 const ANSWER_BYTES = 256;
 /** What a value is assumed to have before any has arrived. */
 const FIRST_VALUE_BYTES = 64 * 1024;
+/** Minimum time between two `deno.cache_forwarded` on a stream. */
+const NOTICE_PAUSE_MS = 50;
 const NO_VALUE = new Uint8Array(0);
 
 export class CacheForwards {
@@ -35,6 +38,7 @@ export class CacheForwards {
   readonly #last = new Map<string, Promise<Forwarded>>();
   /** The size of the recent values. Only the owner knows that of the next one. */
   #valueBytes = FIRST_VALUE_BYTES;
+  #noticeMs = -Infinity;
 
   constructor(
     context: BrokerContext,
@@ -58,7 +62,7 @@ export class CacheForwards {
   }
 
   /** Whether a request for the same key is in flight, so this one must queue behind it. */
-  holds(request: LogCacheRequest): boolean {
+  holds(request: LogCacheRequest | CacheTouchMessage): boolean {
     return this.#last.has(keyOf(request));
   }
 
@@ -84,6 +88,7 @@ export class CacheForwards {
         this.#valueBytes = Math.max(result.value?.length ?? 0, this.#valueBytes >> 1);
       }
       this.#count(request, result);
+      this.#nameLeader(shard, result.by);
       encodeMessage(answerTo(request, result, mayRead), this.#outbox.writer);
     }, (error) => {
       throw error;
@@ -100,6 +105,25 @@ export class CacheForwards {
       : await this.#forwards.send(shard, this.#client.token, forward);
     if (result.kind === "refusal") this.#order.failed(request, result.refusal);
     return result;
+  }
+
+  /** Tells the client which broker would have served its request without a forward. */
+  #nameLeader(named: NamedShard, { node, generation }: ForwardTarget): void {
+    if ((this.#client.privateFeatures & DENO_FEATURE_CALL_ORDER) === 0) return;
+    const nowMs = this.#context.nowMs();
+    if (nowMs - this.#noticeMs < NOTICE_PAUSE_MS) return;
+    this.#noticeMs = nowMs;
+    const known = this.#context.cluster?.ownerOf(named);
+    const addr = known?.node_id === node ? known.addr : undefined;
+    encodeMessage({
+      type: "deno.cache_forwarded",
+      namespace: named.namespace,
+      cache: named.name,
+      shard: named.shard,
+      node_id: node,
+      ...addr !== undefined && { addr },
+      generation: BigInt(generation),
+    }, this.#outbox.writer);
   }
 
   #fail(refusal: Refusal): void {
@@ -126,7 +150,7 @@ export class CacheForwards {
   }
 }
 
-function keyOf({ namespace, cache, key }: LogCacheRequest): string {
+function keyOf({ namespace, cache, key }: LogCacheRequest | CacheTouchMessage): string {
   return `${namespace}/${cache}/${key}`;
 }
 

@@ -334,10 +334,10 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Stores a key's value again with another TTL; resolves to whether the key has a value. */
   async touch(key: string, ttlMs: number | null, nowMs: number): Promise<boolean> {
-    const { value, version } = await this.#write({ op: "read", key, nowMs });
-    if (value === null) return false;
-    // If another put has come between, this touch counts as having been before it.
-    return (await this.putIf(key, value, ttlMs, { version: version! }, nowMs)).version !== null;
+    const entry = this.find(key, nowMs);
+    if (entry !== null) this.#log.checkSpace(entry.bytes);
+    const expiresAtMs = expiryAfter(ttlMs, nowMs);
+    return (await this.#write({ op: "touch", key, expiresAtMs, nowMs })).applied;
   }
 
   /**
@@ -403,8 +403,7 @@ export class CacheLog implements CacheIndex, Compactable {
       this.#misses.close(key);
       if (version !== undefined) condition = "absent";
     }
-    // An expiry of 0 means never, so clamp to at least 1 ms after the epoch.
-    const expiresAtMs = ttlMs === null ? 0 : Math.min(Math.max(1, nowMs + ttlMs), LAST_MS);
+    const expiresAtMs = expiryAfter(ttlMs, nowMs);
     return this.#write({ op: "put", key, value, expiresAtMs, nowMs, condition });
   }
 
@@ -761,3 +760,8 @@ function versioned(value: Uint8Array, version: number, expiresAtMs = 0): Version
 
 /** Latest expiry that a record can hold exactly. */
 const LAST_MS = Number.MAX_SAFE_INTEGER;
+
+function expiryAfter(ttlMs: number | null, nowMs: number): number {
+  // An expiry of 0 means never, so clamp to at least 1 ms after the epoch.
+  return ttlMs === null ? 0 : Math.min(Math.max(1, nowMs + ttlMs), LAST_MS);
+}

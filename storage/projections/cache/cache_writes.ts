@@ -33,6 +33,13 @@ export type CacheRequest =
     readonly nowMs: number;
     readonly condition: CacheCondition | null;
   }
+  /** A put of the value that the key has after all earlier writes, if it has one. */
+  | {
+    readonly op: "touch";
+    readonly key: string;
+    readonly expiresAtMs: number;
+    readonly nowMs: number;
+  }
   /** Compaction: re-appends `value` if `entry` is still the key's latest entry. */
   | {
     readonly op: "copy";
@@ -76,6 +83,28 @@ interface Live {
   readonly value: () => Uint8Array | Promise<Uint8Array>;
 }
 
+/** The value of an entry, which a touch has to read before it can be appended. */
+class StoredValue {
+  /** Set until the value has been read from the log, or that has failed. */
+  reading: Promise<void> | null = null;
+  value: Uint8Array | null = null;
+  failure: StorageError | null = null;
+
+  constructor(readonly offset: number, value: Uint8Array | Promise<Uint8Array>) {
+    if (value instanceof Promise) this.reading = this.#read(value);
+    else this.value = value;
+  }
+
+  async #read(value: Promise<Uint8Array>): Promise<void> {
+    try {
+      this.value = await value;
+    } catch (error) {
+      this.failure = error as StorageError;
+    }
+    this.reading = null;
+  }
+}
+
 export class CacheWrite implements Write {
   readonly key: string;
   readonly #index: CacheIndex;
@@ -88,11 +117,12 @@ export class CacheWrite implements Write {
   #settled = false;
   #payload: Uint8Array | null = null;
   #bytes = 0;
-  /** The value of a put or copy, in a buffer that this write owns. */
+  /** The value of a put, touch or copy, in a buffer that this write owns. */
   #value: Uint8Array | null = null;
   /** The key's existing value, which a read or a delete returns. */
   #held: Uint8Array | Promise<Uint8Array> | null = null;
   #heldExpiryMs = 0;
+  #touched: StoredValue | null = null;
 
   constructor(
     index: CacheIndex,
@@ -106,7 +136,20 @@ export class CacheWrite implements Write {
     this.#done = done;
     this.#failed = failed;
     // Copy now: the caller may reuse its buffer after this call.
-    if (request.op === "put") this.#own(request, null);
+    if (request.op === "put") this.#own(request.value, null);
+    // Start to read now, so that the touches of a batch wait for the disk together.
+    else this.waitsFor();
+  }
+
+  waitsFor(): Promise<void> | null {
+    const request = this.#request;
+    if (request.op !== "touch" || this.#index.staged.has(this.key)) return null;
+    const entry = this.#index.entryOf(this.key);
+    if (entry === undefined || entry.expired(request.nowMs)) return null;
+    if (this.#touched?.offset !== entry.offset) {
+      this.#touched = new StoredValue(entry.offset, this.#index.valueOf(entry));
+    }
+    return this.#touched.reading;
   }
 
   prepare(offset: number): Uint8Array | null {
@@ -124,6 +167,17 @@ export class CacheWrite implements Write {
           this.#failed(this.#index.newKeyRefusal());
           return null;
         }
+        break;
+      }
+      case "touch": {
+        if (live === null) return this.#leave(null);
+        const staged = this.#index.staged.get(key);
+        const value = staged === undefined ? this.#touched!.value : staged.#value;
+        if (value === null) {
+          this.#failed(this.#touched!.failure!);
+          return null;
+        }
+        this.#own(value, null);
         break;
       }
       case "delete": {
@@ -144,7 +198,7 @@ export class CacheWrite implements Write {
       case "expire":
       case "evict":
         if (!this.#holds(request.entry)) return this.#leave(null);
-        if (request.op === "copy") this.#own(request, request.entry);
+        if (request.op === "copy") this.#own(request.value, request.entry);
     }
     this.#payload ??= encodeCacheRecord(
       { op: "delete", key, expiresAtMs: expiryOf(request) },
@@ -170,7 +224,7 @@ export class CacheWrite implements Write {
     const version = request.op === "copy" ? request.entry.version : offset;
     const expiresAtMs = expiryOf(request);
     this.#index.replace(new CacheEntry(key, offset, version, expiresAtMs, this.#bytes), value);
-    if (request.op === "put") this.#index.notify({ key, value, offset, expiresAtMs });
+    if (request.op !== "copy") this.#index.notify({ key, value, offset, expiresAtMs });
     this.#done({ applied: true, version, value: null });
   }
 
@@ -189,10 +243,11 @@ export class CacheWrite implements Write {
     if (staged.get(this.key) === this) staged.delete(this.key);
   }
 
-  #own(request: CacheRequest & { readonly value: Uint8Array }, copied: CacheEntry | null): void {
-    const { key, value } = request;
+  #own(value: Uint8Array, copied: CacheEntry | null): void {
+    const { key } = this;
+    const expiresAtMs = expiryOf(this.#request);
     const payload = this.#payload = encodeCacheRecord(
-      { op: "put", key, value, expiresAtMs: expiryOf(request), version: copied?.version ?? null },
+      { op: "put", key, value, expiresAtMs, version: copied?.version ?? null },
       this.#index.allocate,
     );
     this.#value = payload.subarray(payload.length - value.length);
@@ -253,6 +308,6 @@ export class CacheWrite implements Write {
 }
 
 function expiryOf(request: CacheRequest): number {
-  if (request.op === "put") return request.expiresAtMs;
+  if (request.op === "put" || request.op === "touch") return request.expiresAtMs;
   return request.op === "copy" || request.op === "expire" ? request.entry.expiresAtMs : 0;
 }

@@ -1,8 +1,8 @@
-// `touch` and `clear`, which the leader of a shard carries out without sending a value
-// (spec/wire.md §4.6). Rule: each takes its turn among the client's other calls on its keys.
+// `clear`, which the leader of each shard carries out in slices (spec/wire.md §4.6). Rule: it takes
+// its turn among the client's other calls on its keys.
 
 import { afterWrite, allWrites } from "../call/call.ts";
-import { type CallGuard, guarded, guardedRequest } from "../call/call_guard.ts";
+import { type CallGuard, guarded } from "../call/call_guard.ts";
 import { keepsKeyOrder } from "../config/features.ts";
 import { withRetries } from "../connection/retrier.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
@@ -19,41 +19,6 @@ type Context = LeaderContext & { readonly queries: Queries };
 
 const CLEAR = "cache.clear";
 
-/** Replaces a key's TTL; resolves to whether the key has a value. */
-export function touchKey(
-  context: Context,
-  scope: CacheScope,
-  { key, ttlMs }: { readonly key: string; readonly ttlMs: number | null },
-  options: CallOptions,
-): Promise<boolean> {
-  const operation = "cache.touch";
-  return guardedRequest(
-    context.core,
-    operation,
-    options,
-    (guard) =>
-      inTurn(context, scope, { key }, guard, operation, async () => {
-        const { route } = scope;
-        await guard.wait(Promise.resolve(context.routes.prepare(route, false)));
-        const { answer } = await askShard(context, route, route.shardOfText(key), {
-          operation,
-          feature: "unsupported",
-          answers: ["cache_condition_result"],
-          effect: "repeatable",
-          isOneWrite: true,
-          message: ({ stream: cache, shard: _, ...fields }) => ({
-            type: "deno.cache_touch",
-            cache,
-            ...fields,
-            key,
-            ...ttlMs !== null && { ttl_ms: BigInt(ttlMs) },
-          }),
-        }, limitOf(options, guard));
-        return answer.applied;
-      }),
-  );
-}
-
 /** Deletes the entries whose keys begin with `prefix`; resolves to their number. */
 export function clearKeys(
   context: Context,
@@ -67,7 +32,7 @@ export function clearKeys(
     options,
     Infinity,
     (guard) =>
-      inTurn(context, scope, { prefix }, guard, CLEAR, async (barrier) => {
+      inTurn(context, scope, prefix, guard, async (barrier) => {
         const limit = limitOf(options, guard);
         const { namespace, cache, resource } = scope;
         const call = { operation: CLEAR, resource, options: limit };
@@ -131,20 +96,19 @@ function limitOf({ timeoutMs }: CallOptions, { signal }: CallGuard): CallOptions
   return timeoutMs === undefined ? { signal } : { signal, timeoutMs };
 }
 
-/** Calls `run` after the earlier calls on the target and before later ones. */
+/** Calls `run` after the earlier calls on the keys with `prefix` and before later ones. */
 async function inTurn<Result>(
   { core }: Context,
   { turns }: CacheScope,
-  target: { readonly key: string } | { readonly prefix: string },
+  prefix: string,
   guard: CallGuard,
-  operation: string,
   run: (barrier: Barrier<CacheCall>) => Promise<Result>,
 ): Promise<Result> {
-  if (core.closed) throw clientClosed(operation);
+  if (core.closed) throw clientClosed(CLEAR);
   guard.client = core.hooks;
   let begin!: () => void;
   const begun = new Promise<void>((resolve) => begin = resolve);
-  const barrier = turns.barrier(target, begin);
+  const barrier = turns.barrier(prefix, begin);
   try {
     await guard.wait(begun);
     return await run(barrier);
