@@ -27,7 +27,16 @@ interface Call {
 const KEYS = ["a", "ab", "ac", "b"];
 const calls = fc.record({
   key: fc.constantFrom("a", ...KEYS),
-  kind: fc.constantFrom<Call["kind"]>("read", "read", "put", "put", "put", "alone", "clear"),
+  kind: fc.constantFrom<Call["kind"]>(
+    "read",
+    "read",
+    "put",
+    "put",
+    "put",
+    "touch",
+    "alone",
+    "clear",
+  ),
 });
 
 /** How a broker treats a request that follows a failed one. `late` learns of failures too late. */
@@ -132,6 +141,7 @@ for (const rule of ["none", "refuses", "late"] as const) {
 }
 
 function apply(values: Map<string, number>, { kind, key, number }: Call): void {
+  if (kind === "touch") return;
   if (kind !== "clear") return void values.set(key, number);
   for (const each of values.keys()) if (each.startsWith(key)) values.delete(each);
 }
@@ -174,4 +184,23 @@ Deno.test("a lost read is not repeated if a later write may have been applied", 
   for (const turn of [read, put]) turns.failed(turn, true);
   for (const turn of [read, put]) turns.retry(turn);
   assertEquals(events, ["fail read", "start put"]);
+});
+
+Deno.test("no add overtakes a refused one, and refused adds are repeated in order", () => {
+  const events: string[] = [];
+  const turns: KeyTurns<string> = new KeyTurns<string>({
+    start(name) {
+      events.push(`start ${name}`);
+      turns.sent(first, {}, 9);
+    },
+    follow: (name, _, follows) => events.push(`${name} follows ${follows}`) > 0,
+    supersede() {},
+    giveUp() {},
+  });
+  const first = turns.enter("a", "add", "first", 0);
+  const second = turns.enter("a", "add", "second", 1);
+  turns.sent(first, {}, 7);
+  for (const turn of [first, second]) turns.failed(turn, false);
+  for (const turn of [second, first]) turns.retry(turn);
+  assertEquals(events, ["second follows 7", "start first", "second follows 9"]);
 });

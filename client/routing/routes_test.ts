@@ -34,3 +34,14 @@ for (const isProxy of [false, true]) {
     assertEquals(behind.open.length, 0);
   });
 }
+
+test("calls stay on a proxy if the leader's own address does not answer", async () => {
+  await using mute = await ScriptedBroker.start({ auth: () => true });
+  await using entry = await ScriptedBroker.start(reportingOwner(() => mute.address), { features });
+  await using client = await connectTo(entry, { discovery: false });
+  for (let round = 0; round < 10; round++) {
+    await client.group("orders", "billing").poll({ waitMs: 0, timeoutMs: 1000 });
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+  }
+  assertEquals(entry.of("shard_owners").length, 1);
+});

@@ -104,6 +104,35 @@ Deno.test("getOrSet", async (test) => {
     assertEquals([await early, await late, await b.getText("late")], ["old", "new", "new"]);
   });
 
+  await test.step("callers keep the running load through their client's own invalidation", async () => {
+    const writes = [
+      (key: string) => a.delete(key),
+      (key: string) => a.put(key, "new"),
+      (prefix: string) => a.clear({ prefix }),
+    ];
+    for (const [at, write] of writes.entries()) {
+      const { load, started, finish } = heldLoader();
+      const first = text(a.getOrSet(`own${at}`, load));
+      await started;
+      const joined = text(a.getOrSet(`own${at}`, () => "again"));
+      await write(`own${at}`);
+      const late = text(a.getOrSet(`own${at}`, () => "new"));
+      finish("old");
+      assertEquals([await first, await joined, await late], ["old", "old", "new"]);
+    }
+  });
+
+  await test.step("a client's own delete does not hide another client's from a caller", async () => {
+    const { load, started, finish } = heldLoader();
+    const early = text(a.getOrSet("both", load));
+    await started;
+    await b.delete("both");
+    const late = text(a.getOrSet("both", () => "new"));
+    await a.delete("both");
+    finish("old");
+    assertEquals([await early, await late], ["old", "new"]);
+  });
+
   await test.step("a waiter runs its own loader after two others have failed", async () => {
     const lockKey = "down\u001flock";
     let loads = 0;

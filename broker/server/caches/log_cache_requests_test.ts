@@ -41,7 +41,8 @@ for (const type of ["cache_get", "cache_delete"]) {
 
   Deno.test(`a forwarded ${type} is charged with the size of the recent values`, async () => {
     const { context, outbox, answers, fill } = openStream();
-    const result = { kind: "cached", value: VALUE, version: null, isApplied: true };
+    const by = { node: "n2", generation: 1 };
+    const result = { kind: "cached", value: VALUE, version: null, isApplied: true, by };
     const owner = { send: () => Promise.resolve(result) } as never;
     const forwards = new CacheForwards(context, owner, CLIENT, outbox, answers, new KeyOrder());
     const send = () => forwards.serve(request, {} as never, true);

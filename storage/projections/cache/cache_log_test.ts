@@ -197,3 +197,23 @@ Deno.test("an ordered get sees earlier writes and no later ones", async () => {
   await world.put("k", "4");
   assertEquals(await read(), "4");
 });
+
+for (const valueBytes of [1 << 20, 0]) {
+  Deno.test(`a touch keeps its place among the writes, with ${valueBytes} bytes for values`, async () => {
+    await using world = await World.open({ valueBytes });
+    await world.put("k", "v");
+    const { cache } = world;
+    const read = () =>
+      cache.getInOrder("k", T0).then((found) => [string(found!.value), found!.expiresAtMs]);
+    const answers = await Promise.all([
+      cache.touch("k", 1000, T0),
+      read(),
+      cache.touch("k", 2000, T0),
+      read(),
+      cache.touch("k", 3000, T0),
+      world.delete("k"),
+      cache.touch("k", 4000, T0),
+    ]);
+    assertEquals(answers, [true, ["v", T0 + 1000], true, ["v", T0 + 2000], true, "v", false]);
+  });
+}

@@ -1,5 +1,6 @@
 // Generated loads and invalidations by several clients (spec/client.md §9). Rule: no call that
-// begins after a `delete` or `clear` has returned gets a value that was loaded before it.
+// begins after a `delete` or `clear` has returned gets a value that was loaded before it, whichever
+// client made that invalidation.
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { sleep } from "../../../support/poll.ts";
@@ -39,9 +40,12 @@ async function invalidate(cluster: SimulatedCluster, valueBytes: number): Promis
     while (invalidated < 80) {
       await pause(80);
       database++;
-      if (Math.random() < 0.5) await office.clear({ prefix: "price:" });
-      else await Promise.all(KEYS.map((key) => office.delete(key)));
-      invalidated = database;
+      // A server's own invalidation may follow one that it has not heard of.
+      for (const cache of [office, ...servers].filter(() => Math.random() < 0.6)) {
+        if (Math.random() < 0.5) await cache.clear({ prefix: "price:" });
+        else await Promise.all(KEYS.map((key) => cache.delete(key)));
+        invalidated = database;
+      }
     }
   };
   const callers = [...servers, ...servers].flatMap((cache) => KEYS.map((key) => serve(cache, key)));

@@ -1,0 +1,49 @@
+// Calls arrive at a steady rate on one key, while its shard moves (spec/client.md §9, §12.3).
+// Rule: none fails, adds keep their order, and calls soon are as fast as before.
+
+import { assertEquals, assertLess } from "@std/assert";
+import { sleep } from "../../../support/poll.ts";
+import type { SimulatedCluster } from "../cluster.ts";
+import type { Scenarios } from "../scenario.ts";
+import { currentProcess } from "../scheduler.ts";
+import { create, moveTo } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+async function moveUnderLoad(cluster: SimulatedCluster, everyMs: number, roundTripMs: number) {
+  const [leader, second, third] = await create(cluster, "cache", "busy");
+  for (const { process } of cluster.brokers) {
+    currentProcess()!.delaysMs.set(process.name, roundTripMs / 2);
+    process.delaysMs.set(currentProcess()!.name, roundTripMs / 2);
+  }
+  await using client = await cluster.connect();
+  const cache = client.cache("busy");
+  const counters = client.counters("busy");
+  await cache.put("session", "v");
+  const sums: Promise<bigint>[] = [];
+  const sessions: Promise<unknown>[] = [];
+  let latestMs = 0;
+  const timer = setInterval(() => {
+    const startMs = performance.now();
+    sums.push(counters.add("hits", 1).finally(() => latestMs = performance.now() - startMs));
+    sessions.push(Promise.all([cache.getText("session"), cache.touch("session", { ttlMs: null })]));
+  }, everyMs);
+  await sleep(2000);
+  const usualMs = latestMs;
+  for (const next of [second, third, leader]) {
+    await moveTo(cluster, "busy", next);
+    await sleep(3000);
+    assertLess(latestMs, 1.3 * usualMs + 15);
+  }
+  clearInterval(timer);
+  assertEquals(await Promise.all(sums), sums.map((_, at) => BigInt(at + 1)));
+  assertEquals(await Promise.all(sessions), sessions.map(() => ["v", true]));
+}
+
+export const SCENARIOS: Scenarios = {
+  "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
+  "a distant client's adds keep their order in a move": {
+    run: (cluster) => moveUnderLoad(cluster, 20, 150),
+  },
+};
+
+Deno.test("a busy key keeps its order and speed", asSteps(import.meta.url, SCENARIOS));
