@@ -27,7 +27,16 @@ interface Call {
 const KEYS = ["a", "ab", "ac", "b"];
 const calls = fc.record({
   key: fc.constantFrom("a", ...KEYS),
-  kind: fc.constantFrom<Call["kind"]>("read", "read", "put", "put", "put", "alone", "clear"),
+  kind: fc.constantFrom<Call["kind"]>(
+    "read",
+    "read",
+    "put",
+    "put",
+    "put",
+    "touch",
+    "alone",
+    "clear",
+  ),
 });
 
 /** How a broker treats a request that follows a failed one. `late` learns of failures too late. */
@@ -89,10 +98,10 @@ function simulate(all: Call[], rule: Rule, pick: (count: number) => number) {
   };
   const make = (call: Call) => {
     if (call.kind === "clear") {
-      call.barrier = turns.barrier({ prefix: call.key }, () => start(call));
+      call.barrier = turns.barrier(call.key, () => start(call));
       return;
     }
-    call.turn = turns.enter(call.key, call.kind, call);
+    call.turn = turns.enter(call.key, call.kind, call, 0);
     if (call.turn.state === "running") start(call);
     else turns.advance(call.turn);
   };
@@ -132,6 +141,7 @@ for (const rule of ["none", "refuses", "late"] as const) {
 }
 
 function apply(values: Map<string, number>, { kind, key, number }: Call): void {
+  if (kind === "touch") return;
   if (kind !== "clear") return void values.set(key, number);
   for (const each of values.keys()) if (each.startsWith(key)) values.delete(each);
 }
@@ -145,11 +155,11 @@ Deno.test("a call or a barrier that ends while it waits holds up no later one", 
     giveUp() {},
   };
   const turns = new KeyTurns<string>(host);
-  const first = turns.enter("a", "put", "first");
-  const cancelled = turns.enter("a", "alone", "cancelled");
-  const barrier = turns.barrier({ prefix: "" }, () => started.push("barrier"));
-  turns.enter("a", "read", "last");
-  turns.enter("b", "read", "other");
+  const first = turns.enter("a", "put", "first", 0);
+  const cancelled = turns.enter("a", "alone", "cancelled", 0);
+  const barrier = turns.barrier("", () => started.push("barrier"));
+  turns.enter("a", "read", "last", 0);
+  turns.enter("b", "read", "other", 0);
   turns.leave(cancelled, false);
   turns.lift(barrier);
   assertEquals(started, ["other"]);
@@ -168,10 +178,29 @@ Deno.test("a lost read is not repeated if a later write may have been applied", 
     follow: () => true,
     supersede() {},
   });
-  const read = turns.enter("a", "read", "read");
-  const put = turns.enter("a", "put", "put");
+  const read = turns.enter("a", "read", "read", 0);
+  const put = turns.enter("a", "put", "put", 0);
   turns.sent(read, {}, 1);
   for (const turn of [read, put]) turns.failed(turn, true);
   for (const turn of [read, put]) turns.retry(turn);
   assertEquals(events, ["fail read", "start put"]);
+});
+
+Deno.test("no add overtakes a refused one, and refused adds are repeated in order", () => {
+  const events: string[] = [];
+  const turns: KeyTurns<string> = new KeyTurns<string>({
+    start(name) {
+      events.push(`start ${name}`);
+      turns.sent(first, {}, 9);
+    },
+    follow: (name, _, follows) => events.push(`${name} follows ${follows}`) > 0,
+    supersede() {},
+    giveUp() {},
+  });
+  const first = turns.enter("a", "add", "first", 0);
+  const second = turns.enter("a", "add", "second", 1);
+  turns.sent(first, {}, 7);
+  for (const turn of [first, second]) turns.failed(turn, false);
+  for (const turn of [second, first]) turns.retry(turn);
+  assertEquals(events, ["second follows 7", "start first", "second follows 9"]);
 });
