@@ -13,7 +13,7 @@ export const DENO_FEATURE_UPLOAD_PROGRESS = 0x20;
  * Bit of `deno_features`: a request on a key may have `follows`, and a clear `first` and `keep`.
  */
 export const DENO_FEATURE_KEY_ORDER = 0x80;
-/** Bit of `deno_features`: publishes and touches keep their order among the calls in flight. */
+/** Bit of `deno_features`: touches keep their order, and forwarded cache calls are reported. */
 export const DENO_FEATURE_CALL_ORDER = 0x400;
 /** The whole payload of a frame that reports an upload's progress. It answers no request. */
 const UPLOAD_PROGRESS = 2;

@@ -6,6 +6,13 @@ import type { PublishIds } from "./messages/messages_publish.ts";
 
 /** Bit of `deno_features`: the broker serves `deno.publish_checked`. */
 export const DENO_FEATURE_CHECKED_PUBLISHES = 0x100;
+/** Bit of `deno_features`: no acked publish overtakes one that a change of leader has refused. */
+export const DENO_FEATURE_PUBLISH_FENCES = 0x800;
+
+/** Whether a refusal with this code makes the broker refuse the shard's later publishes. */
+export function raisesFence(code: string | undefined): boolean {
+  return code === "not_leader" || code === "shard_unavailable";
+}
 
 /** Maximum records in one publish with ids. */
 export const MAX_RECORDS_WITH_IDS = 10_000;

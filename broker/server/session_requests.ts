@@ -79,6 +79,10 @@ const HANDLERS: { readonly [Request in Message as Request["type"]]?: Handler<Req
     session.publisherOf(client).declareShardCount(message);
     return null;
   },
+  "deno.publish_resume"(session, client, message) {
+    session.publisherOf(client).resume(message.refused_id);
+    return null;
+  },
   producer_init: (session, _, { request_id }) =>
     session.respond({ type: "producer_init_ok", request_id, producer_id: newProducerId() }),
 

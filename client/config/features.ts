@@ -9,6 +9,7 @@ import {
   DENO_FEATURE_KEY_ORDER,
   DENO_FEATURE_NEWEST,
   DENO_FEATURE_PIPELINED_ADDS,
+  DENO_FEATURE_PUBLISH_FENCES,
   DENO_FEATURE_RAW_PUTS,
   DENO_FEATURE_SHARD_ORDER,
   DENO_FEATURE_SUBJECTS,
@@ -177,7 +178,7 @@ const OFFERED_FEATURES_HIGH = wire.FEATURE_HI_STREAM_DELETED | wire.FEATURE_HI_P
 
 /** Builds the offer for these options. */
 export function offerOf(
-  wishes: { ackOnCommit: boolean; publishers: boolean; times: boolean },
+  wishes: { ackOnCommit: boolean; publishers: boolean; times: boolean; roundRobin?: boolean },
 ): Offer {
   let features = OFFERED_FEATURES;
   if (wishes.ackOnCommit) features |= wire.FEATURE_ACK_ON_COMMIT;
@@ -198,7 +199,8 @@ export function offerOf(
     deno_features: wire.DENO_FEATURE_JSON_BLOCKS | DENO_FEATURE_SUBJECTS | DENO_FEATURE_NEWEST |
       DENO_FEATURE_BINARY_ADDS | DENO_FEATURE_PIPELINED_ADDS | DENO_FEATURE_UPLOAD_PROGRESS |
       DENO_FEATURE_RAW_PUTS | DENO_FEATURE_KEY_ORDER | DENO_FEATURE_CHECKED_PUBLISHES |
-      DENO_FEATURE_SHARD_ORDER | DENO_FEATURE_CALL_ORDER,
+      DENO_FEATURE_SHARD_ORDER | DENO_FEATURE_CALL_ORDER |
+      (wishes.roundRobin ? 0 : DENO_FEATURE_PUBLISH_FENCES),
   };
 }
 

@@ -216,6 +216,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
       ackOnCommit: options.publish?.ackOnCommit ?? false,
       publishers: options.publishers ?? false,
       times: options.times ?? false,
+      roundRobin: options.pools?.publish?.sharding === "roundRobin",
     }),
     subscribe: { ...options.subscribe, resumeDeadlineMs: resumeDeadlineOf(options) },
     transport,

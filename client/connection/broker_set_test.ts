@@ -150,7 +150,7 @@ test("after `not_leader` from a cached leader, a publish tries the seed broker",
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
 });
 
-test("an ack that names the shard's leader sends later publishes straight to it", async () => {
+test("an ack that names the shard's leader moves publishes to it once it is connected", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   const script = onPublish((stream, frame) => {
@@ -166,10 +166,24 @@ test("an ack that names the shard's leader sends later publishes straight to it"
   const orders = client.stream("orders");
   const first = await orders.publish("a");
   assertEquals([first.forwarded, first.offset, first.broker], [true, 0n, entry.address]);
-  const second = await orders.publish("b");
-  assertEquals([second.forwarded, second.offset, second.broker], [false, 1n, owner.address]);
-  assertEquals(forwarded, [{ resource: "default/orders", shard: 0, owner: "n2" }]);
-  assertEquals(memory.texts("orders"), ["a", "b"]);
+  await until(() => client.metrics().connections.open === 2);
+  await orders.publish("b");
+  const third = await orders.publish("c");
+  assertEquals([third.forwarded, third.offset, third.broker], [false, 2n, owner.address]);
+  assertEquals(forwarded, Array(2).fill({ resource: "default/orders", shard: 0, owner: "n2" }));
+  assertEquals(memory.texts("orders"), ["a", "b", "c"]);
+});
+
+test("no forwarded publish waits for a leader whose address does not answer", async () => {
+  await using mute = await ScriptedBroker.start({ auth: () => true });
+  const owner = { nodeId: "n2", addr: mute.address, generation: 4n };
+  const script = onPublish((stream, { requestId }) => stream.ack({ requestId, offset: 0n, owner }));
+  await using entry = await ScriptedBroker.start(script);
+  await using client = await connectTo(entry);
+  for (let round = 0; round < 10; round++) {
+    await client.stream("orders").publish("a", { timeoutMs: 1000 });
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+  }
 });
 
 test("a redirect is followed with the same request [redirect.*] [RO9]", async () => {

@@ -6,7 +6,6 @@ import type { Call, CallWork } from "../call/call.ts";
 import type { Effect } from "../call/retry_policy.ts";
 import { type FrameChecks, framePayloadBytes } from "./publish_frame.ts";
 import type { FrameResult, PublishOptions } from "./publish_options.ts";
-import type { LaneRecovery } from "./lane_recovery.ts";
 import type { RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
 
@@ -16,29 +15,30 @@ const HEADER_BYTES = 12;
 export interface CallLane {
   /** The last quota rejection, and the monotonic time until which publishes fail unsent. */
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
-  /** Set from a failure in an outage until the shard answers again. */
-  recovery: LaneRecovery<PublishCall> | null;
-  /**
-   * Set from a lost connection or a change of leader until a publish has a known outcome. Only one
-   * is in flight meanwhile, since a broker that is taking over may refuse one and store the next.
-   */
-  isUnproven: boolean;
+  /** Frames that were sent and not answered, also those whose call has ended. */
+  inFlight: number;
+  /** Whether only the first call is in flight, after a failure. */
+  readonly isProbing: boolean;
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
   /** Whether these publishes go straight to the shard's cached leader, with no forwarding. */
   readonly viaOwner: boolean;
-  /** Publishes that wait for a stream (writer) to send them on. */
-  readonly waiting: Iterable<PublishCall>;
-  /** Sends a call, or queues it until there is a publish stream to send it on. */
+  /** The calls that wait or are in flight. */
+  readonly calls: PublishCall[];
+  /** Adds a call, and sends it if it is its turn. */
   enqueue(call: PublishCall): void;
-  /** Puts publishes that their stream never sent back at the front of the queue, in order. */
-  requeue(calls: readonly PublishCall[]): void;
-  /** Called when the stream that sends this queue's publishes has settled one or handed it back. */
-  released(): void;
+  /** Takes a call out, if it is in the lane. */
+  remove(call: PublishCall): void;
+  /** Sends nothing until all answers have arrived, and then begins again with the first call. */
+  stop(): void;
+  /** Notes that the connection was lost, or that the leader may have changed. */
+  distrust(): void;
+  /** Notes that a publish has a known outcome. */
+  proven(): void;
+  /** Sends the calls whose turn has come. */
+  advance(): void;
   writerEnded(writer: object): void;
-  /** Fails the waiting calls. */
-  close(error: FelixError): void;
 }
 
 /** Per-stream state shared by publishes and their per-shard queues (lanes). */
@@ -73,9 +73,12 @@ export class PublishWork implements CallWork, BudgetWaiter {
   lane: CallLane | null = null;
   /** Whether the publish's bytes currently count against the client's limit on bytes in flight. */
   holdsBytes = false;
-  /** The position of the call among those of its client. */
-  sequence = 0;
-  /** When its back-off ends, on the monotonic clock, if it waits behind another call. */
+  /** Its neighbours in the lane's list. */
+  previous: PublishCall | null = null;
+  next: PublishCall | null = null;
+  /** The stream's shard count when the lane was chosen. */
+  shardCount: number | null = null;
+  /** When its back-off ends, on the monotonic clock. */
   retryAtMs = 0;
   readonly #admitted: (work: PublishWork) => void;
 

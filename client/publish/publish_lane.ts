@@ -1,29 +1,41 @@
-// A lane is the ordered queue of this client's publishes to one shard, and a writer is the stream
-// that sends them. To preserve order, a lane uses one writer at a time, and changes it only when it
-// has no unacknowledged publishes (spec/client.md §13.2).
+// A lane is the list of this client's publishes to one shard, in call order. Rule: a call keeps its
+// place until it settles, and a failure moves the cursor back. A lane sends on one stream (writer)
+// at a time, and changes it only when nothing is in flight (spec/client.md §13.2).
 
 import { Deque } from "../internal/deque.ts";
-import type { FelixError } from "../errors/felix_error.ts";
 import { endedAtOnce } from "../connection/connection.ts";
+import { microtask } from "../internal/microtask.ts";
 import { startTimeout } from "../internal/timeout.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
 import type { PublishWriter } from "./publish_writer.ts";
 
 export interface LaneHost {
   /**
-   * Gets the connection stream on which a shard's queued publishes are sent: to the shard's leader,
-   * or else to a broker that forwards them.
+   * Gets the connection stream on which a shard's publishes are sent: to the shard's leader, or
+   * else to a broker that forwards them. For a retry, it first completes the route.
    */
-  bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
+  bind(lane: PublishLane, isRetry: boolean): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
   /** Address of the shard's cached owner, if any. */
   ownerAddress(lane: PublishLane): string | undefined;
-  /** Handles a failure to open a publish stream; returns the calls to retry, and the delay. */
-  bindFailed(
-    lane: PublishLane,
-    calls: readonly PublishCall[],
-    error: unknown,
-  ): { retried: PublishCall[]; delayMs: number };
+  /** Counts a failure to open a publish stream as an attempt of the waiting calls. */
+  bindFailed(lane: PublishLane, error: unknown): void;
+  /** Takes a call out of its lane if a new shard count requires that. Returns whether it did. */
+  reroute(call: PublishCall): boolean;
 }
+
+type State =
+  /** Calls are sent as fast as the writer takes them. */
+  | "open"
+  /**
+   * The broker may be taking over, and could refuse one call and store the next. Unless it fences
+   * them, only one call is in flight until one has a known outcome.
+   */
+  | "unproven"
+  /** A call has failed. The lane waits for the answers in flight, and for the first call's delay. */
+  | "stopped"
+  /** Only the first call is in flight, until one has a known outcome. */
+  | "probing";
 
 export class PublishLane implements CallLane {
   readonly scope: PublishScope;
@@ -31,26 +43,31 @@ export class PublishLane implements CallLane {
   readonly shard: number | null;
   /** Index of the publish stream to use when publishes go round robin. */
   readonly turn: number;
-  /** Whether these publishes go straight to the shard's cached leader, with no forwarding. */
   viaOwner = false;
-  /** Number of calls handed to the publish stream that it has not settled yet. */
-  outstanding = 0;
+  inFlight = 0;
   overQuota: CallLane["overQuota"] = null;
-  recovery: CallLane["recovery"] = null;
-  isUnproven = false;
   readonly #host: LaneHost;
-  readonly #queue: Deque<PublishCall> = new Deque();
+  #state: State = "open";
+  #first: PublishCall | null = null;
+  #last: PublishCall | null = null;
+  /** The next call to send. All calls before it have been sent. */
+  #cursor: PublishCall | null = null;
+  /** How many calls in the list have `ack: "none"`. */
+  #unacked = 0;
+  /** Calls with `ack: "none"`, which pass the list while it is being retried. */
+  readonly #passing: Deque<PublishCall> = new Deque();
   #writer: PublishWriter | null = null;
   /** The broker of the previous writer, unless that one is still open and only forwards. */
   #formerBroker: string | null = null;
-  /** The sequence number of the latest call with `ack: "none"`. */
-  #lastUnacked = -1;
-  #binding = false;
-  #draining = false;
-  #stopRetry: (() => void) | undefined;
-  #closedWith: FelixError | null = null;
+  /** Whether a retry is next, for which the route may have changed. */
+  #isRetry = false;
+  /** Whether the writer is new. It gets one call even if the route has changed meanwhile. */
+  #isFresh = false;
+  /** Whether the lane is sending, or waits for a writer. */
+  #isBusy = false;
+  #stopTimer: (() => void) | null = null;
 
-  /** Creates a shard's publish queue (lane), which has no stream to send on yet. */
+  /** Creates a shard's lane, which has no stream to send on yet. */
   constructor(host: LaneHost, scope: PublishScope, shard: number | null, turn: number) {
     this.#host = host;
     this.scope = scope;
@@ -58,120 +75,176 @@ export class PublishLane implements CallLane {
     this.turn = turn;
   }
 
-  /** Sends a call, or queues it until there is a publish stream to send it on. */
+  get isProbing(): boolean {
+    return this.#state === "probing";
+  }
+
+  get calls(): PublishCall[] {
+    return [...this.#passing, ...this.#listed()];
+  }
+
   enqueue(call: PublishCall): void {
-    if (this.recovery?.holds(call)) return;
-    if (call.work.ack === 0) this.#lastUnacked = Math.max(this.#lastUnacked, call.work.sequence);
-    const writer = this.#writer;
-    const isNext = this.#queue.size === 0 && !this.#awaitsProof(call);
-    if (writer !== null && isNext && this.#fits(writer)) {
-      this.outstanding++;
-      writer.send(call);
-      return;
+    const isNext = this.#cursor === null || call.work.ack === 0;
+    if (call.work.ack === 0 && this.#isRetrying) this.#passing.push(call);
+    else this.#link(call);
+    if (isNext) this.advance();
+  }
+
+  remove(call: PublishCall): void {
+    // The delay may be that call's. Many calls may end in one sweep, so decide afterwards.
+    if (this.#cancelTimer()) microtask(this.advance);
+    const { work } = call;
+    const { previous, next } = work;
+    if (previous === null && this.#first !== call) return;
+    if (previous === null) this.#first = next;
+    else previous.work.next = next;
+    if (next === null) this.#last = previous;
+    else next.work.previous = previous;
+    if (this.#cursor === call) this.#cursor = next;
+    if (work.ack === 0) this.#unacked--;
+    work.previous = null;
+    work.next = null;
+  }
+
+  stop(): void {
+    this.#state = "stopped";
+    if (this.#unacked === 0) return;
+    for (const call of this.#listed()) {
+      if (call.work.ack !== 0) continue;
+      this.remove(call);
+      this.#passing.push(call);
     }
-    this.#queue.push(call);
-    this.#advance();
   }
 
-  /** Puts calls that their stream never sent back at the front of the queue, in order. */
-  requeue(calls: readonly PublishCall[]): void {
-    const later = this.#queue.takeAll();
-    for (const call of [...calls, ...later]) this.#queue.push(call);
-    this.outstanding -= calls.length;
-    // If this queue is closed, fail the requeued calls: when the client closes, its publish streams
-    // hand their unsent calls back to this queue.
-    if (this.#closedWith !== null) this.#failQueued(this.#closedWith);
-    else this.#advance();
+  distrust(): void {
+    if (this.#state === "open") this.#state = "unproven";
   }
 
-  /** Called when the stream that sends this queue's publishes has settled one or handed it back. */
-  released(): void {
-    this.outstanding--;
-    if (this.#queue.size > 0 && this.outstanding === 0 && !this.#draining) this.#advance();
+  proven(): void {
+    if (this.#state !== "stopped") this.#state = "open";
   }
 
-  /** Called when the stream (writer) that sends this queue's publishes has ended. */
   writerEnded(writer: PublishWriter): void {
     if (this.#writer !== writer) return;
     this.#writer = null;
     this.#formerBroker = writer.broker;
   }
 
-  /** Calls that wait for a publish stream, or for the end of an outage. */
-  get waiting(): Iterable<PublishCall> {
-    return this.recovery === null ? this.#queue : [...this.#queue, ...this.recovery.held];
+  readonly advance = (): void => {
+    if (this.#isBusy) return;
+    this.#cancelTimer();
+    if (this.#isRetrying && this.inFlight === 0) this.#rewind();
+    this.#isBusy = true;
+    const unbound = this.#sendAll();
+    this.#isBusy = false;
+    if (unbound !== null && this.inFlight === 0 && this.#isDue(unbound)) void this.#bind();
+  };
+
+  get #isRetrying(): boolean {
+    return this.#state === "stopped" || this.#state === "probing";
   }
 
-  /** Fails the waiting calls and stops requesting publish streams. */
-  close(error: FelixError): void {
-    this.#closedWith = error;
-    this.#stopRetry?.();
-    for (const call of this.recovery?.held ?? []) call.fail(error);
-    this.#failQueued(error);
+  #listed(): PublishCall[] {
+    const calls = [];
+    for (let call = this.#first; call !== null; call = call.work.next) calls.push(call);
+    return calls;
   }
 
-  #failQueued(error: FelixError): void {
-    for (const call of this.#queue.takeAll()) call.fail(error);
+  #link(call: PublishCall): void {
+    call.work.previous = this.#last;
+    if (this.#last === null) this.#first = call;
+    else this.#last.work.next = call;
+    this.#last = call;
+    this.#cursor ??= call;
+    if (call.work.ack === 0) this.#unacked++;
   }
 
-  /** A call without an ack waits for no answer, so neither do those that must precede it. */
-  #awaitsProof(call: PublishCall): boolean {
-    return this.isUnproven && this.recovery === null && this.outstanding > 0 &&
-      call.work.sequence > this.#lastUnacked;
+  /** Moves the cursor back to the first call, once that may be sent again. */
+  #rewind(): void {
+    this.#cursor = this.#first;
+    if (this.#first === null) this.#state = "unproven";
+    else if (this.#state === "stopped" && this.#isDue(this.#first)) {
+      this.#state = "probing";
+      this.#isRetry = true;
+      this.#writer = null;
+    }
+  }
+
+  /** Whether the delay after a call's last failure is over. If not, sets the timer for it. */
+  #isDue(call: PublishCall): boolean {
+    const { retryAtMs } = call.work;
+    if (retryAtMs === 0) return true;
+    const delayMs = retryAtMs - monotonicMs();
+    if (delayMs <= 0) return true;
+    this.#stopTimer ??= startTimeout(() => {
+      this.#stopTimer = null;
+      call.work.retryAtMs = 0;
+      this.advance();
+    }, delayMs);
+    return false;
+  }
+
+  #cancelTimer(): boolean {
+    if (this.#stopTimer === null) return false;
+    this.#stopTimer();
+    this.#stopTimer = null;
+    return true;
+  }
+
+  /** Sends what may be sent now. Returns the next call if it needs another writer. */
+  #sendAll(): PublishCall | null {
+    for (let call = this.#next(); call !== null; call = this.#next()) {
+      const writer = this.#writer;
+      if (writer === null || !this.#fits(writer)) return call;
+      if (!writer.hasRoomFor(call, this)) break;
+      this.#isFresh = false;
+      if (call === this.#cursor) this.#cursor = call.work.next;
+      else this.#passing.shift();
+      const { key, shardCount } = call.work;
+      const isRouted = key === null || shardCount === this.scope.route.shardCount;
+      if (isRouted || !this.#host.reroute(call)) writer.send(call);
+    }
+    return null;
+  }
+
+  #next(): PublishCall | null {
+    if (this.#passing.size > 0) {
+      while (this.#passing.peek()?.isDone) this.#passing.shift();
+      if (this.#passing.size > 0) return this.#passing.peek()!;
+    }
+    if (this.#state === "stopped") return null;
+    if (this.#state === "open" || this.inFlight === 0) return this.#cursor;
+    if (this.#state === "probing") return null;
+    // A call without an ack waits for no answer, so neither do those that must precede it.
+    return this.#writer?.fences || this.#unacked > 0 ? this.#cursor : null;
   }
 
   #fits(writer: PublishWriter): boolean {
     if (!writer.usable) return false;
+    if (this.#isFresh) return true;
     const owner = this.#host.ownerAddress(this);
     return this.viaOwner ? owner === writer.broker : owner === undefined || owner === writer.broker;
   }
 
-  #advance(): void {
-    if (this.#binding || this.#queue.size === 0 || this.#closedWith !== null) return;
-    const writer = this.#writer;
-    if (writer !== null && this.#fits(writer)) return this.#drainTo(writer);
-    if (writer !== null && this.outstanding > 0) return;
-    this.#writer = null;
-    this.#binding = true;
-    void this.#bind();
-  }
-
   async #bind(): Promise<void> {
+    const isRetry = this.#isRetry;
+    this.#isRetry = false;
+    this.#isBusy = true;
+    this.#writer = null;
     try {
-      const { writer, viaOwner } = await this.#host.bind(this);
+      const { writer, viaOwner } = await this.#host.bind(this, isRetry);
       if (!writer.usable) throw endedAtOnce("publish", writer.broker);
-      this.#binding = false;
-      if (this.#closedWith !== null) return;
       this.#writer = writer;
+      this.#isFresh = true;
       this.viaOwner = viaOwner;
-      this.isUnproven ||= this.#formerBroker !== null && this.#formerBroker !== writer.broker;
+      if (this.#formerBroker !== null && this.#formerBroker !== writer.broker) this.distrust();
       this.#formerBroker = viaOwner ? writer.broker : null;
       writer.lanes.add(this);
-      this.#drainTo(writer);
     } catch (error) {
-      this.isUnproven = true;
-      const waiting = this.#queue.takeAll().filter((call) => call.state !== "done");
-      const { retried, delayMs } = this.#host.bindFailed(this, waiting, error);
-      for (const call of retried) this.#queue.push(call);
-      if (this.#closedWith !== null) this.#failQueued(this.#closedWith);
-      if (this.#closedWith !== null || retried.length === 0) this.#binding = false;
-      else this.#stopRetry = startTimeout(() => this.#bindAgain(), delayMs);
+      this.distrust();
+      this.#host.bindFailed(this, error);
     }
-  }
-
-  #bindAgain(): void {
-    this.#binding = false;
-    this.#advance();
-  }
-
-  #drainTo(writer: PublishWriter): void {
-    this.#draining = true;
-    while (this.#queue.size > 0 && !this.#awaitsProof(this.#queue.peek()!)) {
-      const call = this.#queue.shift()!;
-      if (call.state === "done" || this.recovery?.holds(call)) continue;
-      this.outstanding++;
-      writer.send(call);
-    }
-    this.#draining = false;
+    this.#isBusy = false;
+    this.advance();
   }
 }

@@ -1,8 +1,9 @@
 // One stream that carries publishes, in order, with at most the granted window unacknowledged. When
-// the stream ends, appended frames have an unknown outcome and queued ones return to their shards'
-// publish queues, called lanes (spec/client.md §5.2).
+// the stream ends, the frames in flight have an unknown outcome. It has no queue: a call waits in
+// its shard's lane until there is room (spec/client.md §5.2).
 
-import { Deque } from "../internal/deque.ts";
+import { encodeMessage } from "@felix/wire";
+import { DENO_FEATURE_PUBLISH_FENCES, raisesFence } from "@felix/wire/internal";
 import { ProtocolError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
@@ -27,7 +28,10 @@ export interface Window {
 }
 
 export interface WriterHost {
-  /** Called when a publish is answered or, with ack `none`, sent (`answer` is then `null`). */
+  /**
+   * Called when a publish is answered, even if its call has ended. With ack `none` it is called
+   * when the publish is sent, and `answer` is `null`.
+   */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
   /** Fails a publish, such as one that needs a feature that the broker lacks, or is too large. */
   reject(call: PublishCall, error: FelixError): void;
@@ -47,14 +51,17 @@ export class PublishWriter implements ChannelUser {
   readonly broker: string;
   /** The per-shard publish queues (lanes) that send through this writer. */
   readonly lanes: Set<CallLane> = new Set();
+  /** Whether the broker refuses what was sent behind a publish that a change of leader refused. */
+  readonly fences: boolean;
   readonly #host: WriterHost;
   readonly #link: Link;
   readonly #channel: Channel;
   readonly #window: Window;
   readonly #shardCount: DeclaredShardCount | null;
-  readonly #queue: Deque<PublishCall> = new Deque();
+  /** The lanes that wait for room, which take turns. */
+  readonly #blocked = new Set<CallLane>();
   readonly #pending = new NumberedQueue<PublishCall>();
-  readonly #pump = (): void => this.#sendQueued();
+  readonly #pump = (): void => this.#wakeBlocked(true);
   /** Whether the broker refuses all further publishes to some shard on this stream. */
   #isRetired = false;
   #unacked = { frames: 0, bytes: 0 };
@@ -67,6 +74,7 @@ export class PublishWriter implements ChannelUser {
     this.#channel = channel;
     this.#window = window;
     this.broker = channel.broker;
+    this.fences = ((channel.negotiated!.privateFeatures ?? 0) & DENO_FEATURE_PUBLISH_FENCES) !== 0;
     this.#shardCount = serves(channel.negotiated!, "publishWidth")
       ? new DeclaredShardCount()
       : null;
@@ -82,10 +90,38 @@ export class PublishWriter implements ChannelUser {
     return this.#channel.usable && this.#link.open && !this.#isRetired;
   }
 
-  /** Sends a call now, or queues it until there is capacity. */
+  /** Whether `call` can be sent now. If not, its lane is advanced when that may have changed. */
+  hasRoomFor(call: PublishCall, lane: CallLane): boolean {
+    const hasRoom = this.#channel.writable && this.#channel.queuedBytes < HIGH_WATER_BYTES &&
+      (call.work.ack === 0 || this.#window.used < this.#window.limit);
+    if (!hasRoom) this.#blocked.add(lane);
+    return hasRoom;
+  }
+
+  /** Sends a call for which there is room. */
   send(call: PublishCall): void {
-    if (this.#queue.size === 0 && this.#hasCapacity(call)) this.#append(call);
-    else this.#queue.push(call);
+    const channel = this.#channel;
+    const error = unserved(call.work, channel) ?? channel.overLimit(call.work.frameBytes, call);
+    if (error !== null) return this.#host.reject(call, error);
+    call.attempts++;
+    call.sent();
+    if (call.work.key !== null) this.#shardCount?.declare(channel.out, call.work.scope);
+    if (call.work.ack === 0) {
+      appendPublish(channel, call.work, 0);
+      this.#unacked.frames++;
+      this.#unacked.bytes += call.work.budgetBytes;
+      call.work.holdsBytes = false;
+      channel.flushSoon();
+      this.#host.answered(call, null, this);
+      return;
+    }
+    const id = this.#pending.next;
+    call.sentMs = call.attempts === 1 ? call.startedMs : monotonicMs();
+    this.#window.used++;
+    call.work.lane!.inFlight++;
+    this.#pending.push(call);
+    appendPublish(channel, call.work, id);
+    channel.flushSoon();
   }
 
   /** Resolves once the transport has taken everything appended. */
@@ -118,13 +154,12 @@ export class PublishWriter implements ChannelUser {
   }
 
   get #isIdle(): boolean {
-    return this.#queue.size === 0 && this.#pending.size === 0;
+    return this.#pending.size === 0;
   }
 
   /** Expires overdue calls, and ends the stream if it is stalled. */
   sweep(nowMs: number): void {
     if (!this.usable && this.#isIdle) void this.#channel.finish();
-    for (const call of this.#queue) call.expire(nowMs);
     const { stallMs } = this.#host;
     const [oldest] = this.#pending;
     if (oldest && nowMs >= this.#channel.stallsAtMs(oldest.sentMs, stallMs, oldest.deadlineMs)) {
@@ -144,14 +179,13 @@ export class PublishWriter implements ChannelUser {
       });
     }
     this.#window.used--;
-    if (call.work.checks !== undefined) {
-      const code = answer.refusal?.code;
-      this.#isRetired ||= code === "not_leader" || code === "shard_unavailable";
-    }
-    if (call.state === "sent") this.#host.answered(call, answer, this);
-    call.work.lane!.released();
+    const lane = call.work.lane!;
+    if (answer.refusal !== undefined) this.#passFence(call, answer);
+    this.#host.answered(call, answer, this);
+    lane.inFlight--;
     if (answer.refusal !== undefined) this.#channel.noteError(answer.refusal.code);
     for (const pump of this.#window.pumps) pump();
+    lane.advance();
   }
 
   onFlush(): void {
@@ -167,14 +201,14 @@ export class PublishWriter implements ChannelUser {
       this.#unackedWriting = { frames: 0, bytes: 0 };
       this.#host.unackedTaken(bytes);
     }
-    if (this.#queue.size > 0) this.#sendQueued();
+    this.#wakeBlocked(false);
   }
 
   onEnd(cause: unknown): void {
     this.#window.pumps.delete(this.#pump);
     const owed = this.#pending.takeAll();
     this.#window.used -= owed.length;
-    if (owed.length > 0 || this.#queue.size > 0) this.#channel.distrust();
+    if (owed.length > 0 || this.#blocked.size > 0) this.#channel.distrust();
     this.#host.ended(this);
     for (const lane of this.lanes) lane.writerEnded(this);
     const frames = this.#unacked.frames + this.#unackedWriting.frames;
@@ -182,63 +216,34 @@ export class PublishWriter implements ChannelUser {
       const bytes = this.#unacked.bytes + this.#unackedWriting.bytes;
       this.#host.unackedLost(this.broker, frames, bytes);
     }
-    const unsent = new Map<CallLane, PublishCall[]>();
-    for (const call of this.#queue.takeAll()) {
-      const calls = unsent.get(call.work.lane!);
-      if (calls === undefined) unsent.set(call.work.lane!, [call]);
-      else calls.push(call);
-    }
     for (const call of owed) {
+      const lane = call.work.lane!;
+      lane.distrust();
       if (call.state === "sent") this.#host.lost(call, cause, this);
-      call.work.lane!.released();
+      lane.inFlight--;
     }
-    for (const [lane, calls] of unsent) lane.requeue(calls);
+    for (const lane of this.lanes) lane.advance();
     for (const pump of this.#window.pumps) pump();
   }
 
-  #hasCapacity(call: PublishCall): boolean {
-    return this.#channel.writable && this.#channel.queuedBytes < HIGH_WATER_BYTES &&
-      (call.work.ack === 0 || this.#window.used < this.#window.limit);
-  }
-
-  #sendQueued(): void {
-    for (let call = this.#queue.peek(); call !== undefined; call = this.#queue.peek()) {
-      if (call.state === "done") {
-        this.#queue.shift();
-        call.work.lane!.released();
-        continue;
-      }
-      if (!this.#hasCapacity(call)) return;
-      this.#queue.shift();
-      this.#append(call);
+  /** The lane sends nothing more behind a refused publish, so the broker may lift its fence. */
+  #passFence({ work }: PublishCall, { id, refusal }: PublishAnswer): void {
+    if (!raisesFence(refusal?.code)) return;
+    if (!this.fences) this.#isRetired ||= work.checks !== undefined;
+    else if (this.#channel.writable) {
+      encodeMessage({ type: "deno.publish_resume", refused_id: BigInt(id) }, this.#channel.out);
+      this.#channel.flushSoon();
     }
   }
 
-  #append(call: PublishCall): void {
-    const channel = this.#channel;
-    const error = unserved(call.work, channel) ?? channel.overLimit(call.work.frameBytes, call);
-    if (error !== null) {
-      this.#host.reject(call, error);
-      return call.work.lane!.released();
+  /** Gives each blocked lane one turn. With `needsWindow`, stops once the window is full. */
+  #wakeBlocked(needsWindow: boolean): void {
+    let turns = this.#blocked.size;
+    if (turns === 0) return;
+    for (const lane of this.#blocked) {
+      if (turns-- === 0 || (needsWindow && this.#window.used >= this.#window.limit)) return;
+      this.#blocked.delete(lane);
+      lane.advance();
     }
-    call.attempts++;
-    call.sent();
-    if (call.work.key !== null) this.#shardCount?.declare(channel.out, call.work.scope);
-    if (call.work.ack === 0) {
-      appendPublish(channel, call.work, 0);
-      this.#unacked.frames++;
-      this.#unacked.bytes += call.work.budgetBytes;
-      call.work.holdsBytes = false;
-      channel.flushSoon();
-      this.#host.answered(call, null, this);
-      call.work.lane!.released();
-      return;
-    }
-    const id = this.#pending.next;
-    call.sentMs = call.attempts === 1 ? call.startedMs : monotonicMs();
-    this.#window.used++;
-    this.#pending.push(call);
-    appendPublish(channel, call.work, id);
-    channel.flushSoon();
   }
 }

@@ -1,9 +1,9 @@
 // All publishes of one client. A call resolves its route (once per stream), waits for byte budget,
-// and passes through its shard's queue (lane) to a publish stream (writer). A frame whose outcome
-// is unknown is resent only with `atLeastOnce` or an id (spec/client.md §5).
+// and stays in its shard's list (lane) while a stream (writer) sends it. A frame whose outcome is
+// unknown is resent only with `atLeastOnce` or an id (spec/client.md §5).
 
 import { ByteBudget } from "../internal/byte_budget.ts";
-import { clientClosed, errorFromRefusal } from "../errors/broker_failure.ts";
+import { type BrokerRefusal, clientClosed, errorFromRefusal } from "../errors/broker_failure.ts";
 import {
   InvalidArgumentError,
   OffsetMismatchError,
@@ -18,11 +18,10 @@ import { microtask } from "../internal/microtask.ts";
 import { Call } from "../call/call.ts";
 import { isOutage } from "../call/retry_policy.ts";
 import { lostAnswer } from "../connection/unanswered.ts";
-import { nextAttempt } from "../routing/next_attempt.ts";
+import { nextAttempt, reroute, type Target } from "../routing/next_attempt.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { BrokerWriters } from "./broker_writers.ts";
-import { LaneRecovery } from "./lane_recovery.ts";
 import { PublishWork } from "./publish_call.ts";
 import type { CallLane, PublishCall, PublishRequest, PublishScope } from "./publish_call.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
@@ -46,9 +45,8 @@ export class Publisher implements LaneHost, WriterHost {
   /** The in-flight byte budget that all publishes of the client share. */
   readonly budget: ByteBudget;
   readonly #waitingForBytes = new Map<PublishWork, PublishCall>();
+  /** Calls that have left their lane for a retry, so that they hold back no other. */
   readonly #backingOff = new Set<PublishCall>();
-  /** The lanes that are in an outage, by their probe. */
-  readonly #probed = new Map<PublishCall, CallLane>();
   readonly #scopes = new Map<string, PublishScope>();
   readonly #writers = new Map<Broker, BrokerWriters>();
   readonly #seed: number;
@@ -59,7 +57,6 @@ export class Publisher implements LaneHost, WriterHost {
     this.#enqueue(call);
   };
   #turn = 0;
-  #sequence = 0;
   #active = 0;
   #unackedActive = 0;
   #idle: { done: () => void; unackedOnly: boolean }[] = [];
@@ -108,7 +105,6 @@ export class Publisher implements LaneHost, WriterHost {
     if (work.frameBytes > settings.maxFrameBytes || (work.key?.length ?? 0) > 0xffff) {
       return Promise.reject(this.#tooLarge(work));
     }
-    work.sequence = this.#sequence++;
     const timeoutMs = settings.requestTimeoutMs;
     const call = new Call(work, options, timeoutMs, clock.now(), this.#settled, this.#core.hooks);
     counters.publish.requests++;
@@ -143,7 +139,7 @@ export class Publisher implements LaneHost, WriterHost {
     for (const call of this.#backingOff) call.expire(nowMs);
     for (const scope of this.#scopes.values()) {
       for (const call of scope.starting) call.expire(nowMs);
-      for (const lane of scope.lanes) for (const call of lane.waiting) call.expire(nowMs);
+      for (const lane of scope.lanes) for (const call of lane.calls) call.expire(nowMs);
     }
   }
 
@@ -153,7 +149,9 @@ export class Publisher implements LaneHost, WriterHost {
     const writers = this.#allWriters();
     for (const scope of this.#scopes.values()) {
       for (const call of scope.starting.takeAll()) call.fail(error);
-      for (const lane of scope.lanes) lane.close(error);
+      for (const lane of scope.lanes) {
+        for (const call of lane.calls) if (call.state !== "sent") call.fail(error);
+      }
     }
     for (const call of [...this.#waitingForBytes.values()]) call.fail(error);
     for (const call of [...this.#backingOff]) call.fail(error);
@@ -165,32 +163,12 @@ export class Publisher implements LaneHost, WriterHost {
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void {
     const { broker } = writer;
     if (answer === null) return call.succeed(resultOf(call, null, broker, false));
-    const { refusal, refused, owner } = answer;
-    const { counters } = this.#core;
-    if (refusal !== undefined) {
-      const { operation, resource, attempts } = call;
-      const context = { operation, resource, broker, attempts };
-      if (refusal.code === "stale_width") call.work.scope.route.forgetShardCount();
-      const error = errorFromRefusal(refusal, context);
-      call.attemptFailed(error);
-      call.work.lane!.isUnproven &&= error.outcomeUnknown;
-      if (typeof refused === "object" && "offset_mismatch" in refused) {
-        // Had an earlier attempt been stored, this one would be its duplicate.
-        if (call.work.isDeduplicated) call.noneApplied();
-        const init = { message: refusal.message, ...context, ...refused.offset_mismatch };
-        return this.#failed(call, new OffsetMismatchError(init));
-      }
-      if (shedTrace(call.work, refusal)) return this.#later(call, null);
-      if (refusal.reason === "tenant_quota") {
-        const untilMs = monotonicMs() + Math.min(refusal.retryAfterMs ?? 0, MAX_HOLD_MS);
-        call.work.lane!.overQuota = { error, untilMs };
-      }
-      return this.#failed(call, error);
-    }
-    counters.publish.acked++;
-    call.work.lane!.isUnproven = false;
+    const { refusal, owner } = answer;
+    if (refusal !== undefined) return this.#refused(call, refusal, answer.refused, broker);
+    call.work.lane!.proven();
     if (owner !== undefined) this.#forwarded(call, broker, owner);
-    if (this.#probed.size > 0) this.#recovered(call);
+    if (call.isDone) return;
+    this.#core.counters.publish.acked++;
     const result = resultOf(call, answer.offset, broker, owner !== undefined);
     call.succeed(call.work.checks?.once ? withDuplicates(result, call.work, answer) : result);
   }
@@ -201,7 +179,6 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void {
-    call.work.lane!.isUnproven = true;
     const isFinal = cause instanceof FelixError && (call.effect === "once" || this.#core.closed);
     this.#failed(call, isFinal ? cause : lostAnswer(call, writer.broker, cause));
   }
@@ -224,12 +201,18 @@ export class Publisher implements LaneHost, WriterHost {
 
   ownerAddress(lane: PublishLane): string | undefined {
     if (lane.shard === null) return undefined;
-    const address = lane.scope.route.owner(lane.shard)?.address;
-    if (address === undefined) return undefined;
-    return !lane.viaOwner && this.#brokers.broker(address).isUnreached ? undefined : address.text;
+    const { route } = lane.scope;
+    const owner = lane.viaOwner
+      ? route.owner(lane.shard)
+      : this.#routes.reachedOwnerOf(route, lane.shard);
+    return owner?.address.text;
   }
 
-  async bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }> {
+  async bind(
+    lane: PublishLane,
+    isRetry: boolean,
+  ): Promise<{ writer: PublishWriter; viaOwner: boolean }> {
+    if (isRetry) await this.#routes.prepare(lane.scope.route, false);
     const owner = this.#routes.reachedOwnerOf(lane.scope.route, lane.shard);
     const broker = owner ?? await this.#brokers.reach();
     let writers = this.#writers.get(broker);
@@ -252,27 +235,17 @@ export class Publisher implements LaneHost, WriterHost {
     }
   }
 
-  bindFailed(
-    lane: PublishLane,
-    calls: readonly PublishCall[],
-    thrown: unknown,
-  ): { retried: PublishCall[]; delayMs: number } {
-    const error = asFelixError(thrown, "publish");
+  bindFailed(lane: PublishLane, thrown: unknown): void {
     const target = { routes: this.#routes, route: lane.scope.route, ledShard: null };
-    const retried: PublishCall[] = [];
-    let delayMs = 0;
-    this.#failHeld(lane, error);
-    for (const call of calls) {
-      call.attempts++;
-      const next = nextAttempt(this.#core, call, target, error);
-      if ("reject" in next) {
-        this.reject(call, next.reject);
-        continue;
-      }
-      if (retried.length === 0) delayMs = next.afterMs ?? 0;
-      retried.push(call);
-    }
-    return { retried, delayMs };
+    this.#failWaiting(lane, asFelixError(thrown, "publish"), target);
+  }
+
+  reroute(call: PublishCall): boolean {
+    const { scope, key, lane, staysTogether } = call.work;
+    if (scope.route.shardOf(key!) === lane!.shard && staysTogether?.() !== false) return false;
+    lane!.remove(call);
+    this.#enqueue(call);
+    return true;
   }
 
   #start(call: PublishCall): void {
@@ -294,8 +267,6 @@ export class Publisher implements LaneHost, WriterHost {
     if (!work.holdsBytes) work.holdsBytes = this.budget.acquire(work);
     if (work.holdsBytes) this.#enqueue(call);
     else this.#waitingForBytes.set(work, call);
-    // With a new shard count, a probe may have left the lane that waits for it.
-    if (this.#probed.size > 0 && this.#probed.get(call) !== work.lane) this.#recovered(call);
   }
 
   #enqueue(call: PublishCall): void {
@@ -310,6 +281,7 @@ export class Publisher implements LaneHost, WriterHost {
     const turn = roundRobin ? this.#turn++ % (publishConnections * publishStreams) : 0;
     const lane = scope.lane(shard, turn, () => new PublishLane(this, scope, shard, turn));
     call.work.lane = lane;
+    call.work.shardCount = scope.route.shardCount;
     const { overQuota } = lane;
     if (overQuota === null || call.work.ack === 0) return lane.enqueue(call);
     if (monotonicMs() >= overQuota.untilMs) {
@@ -322,76 +294,92 @@ export class Publisher implements LaneHost, WriterHost {
     microtask(() => call.state !== "done" && this.#failed(call, overQuota.error));
   }
 
+  #refused(
+    call: PublishCall,
+    refusal: BrokerRefusal,
+    refused: PublishAnswer["refused"],
+    broker: string,
+  ): void {
+    const { operation, resource, attempts, work } = call;
+    const lane = work.lane!;
+    const context = { operation, resource, broker, attempts };
+    if (refusal.code === "stale_width") work.scope.route.forgetShardCount();
+    const error = errorFromRefusal(refusal, context);
+    call.attemptFailed(error);
+    if (refusal.reason === "out_of_turn" && !this.#core.settings.pools.roundRobin) {
+      call.attempts--;
+      return lane.stop();
+    }
+    if (typeof refused === "object" && "not_leader" in refused) {
+      // No broker forwards this publish, so waiting for it would stop those that are forwarded.
+      const { node_id: nodeId, addr } = refused.not_leader;
+      const leader = this.#routes.brokerOf({ nodeId, addr });
+      if (leader?.isOutOfReach) {
+        lane.stop();
+        return this.#failed(call, leader.outOfReachError());
+      }
+    }
+    if (!error.outcomeUnknown && !isOutage(error)) lane.proven();
+    if (typeof refused === "object" && "offset_mismatch" in refused) {
+      // Had an earlier attempt been stored, this one would be its duplicate.
+      if (work.isDeduplicated) call.noneApplied();
+      const init = { message: refusal.message, ...context, ...refused.offset_mismatch };
+      return this.#failed(call, new OffsetMismatchError(init));
+    }
+    if (shedTrace(work, refusal)) return this.#later(call, null);
+    if (refusal.reason === "tenant_quota") {
+      const untilMs = monotonicMs() + Math.min(refusal.retryAfterMs ?? 0, MAX_HOLD_MS);
+      lane.overQuota = { error, untilMs };
+    }
+    this.#failed(call, error);
+  }
+
+  /** Handles a failed attempt, also that of a call that has ended meanwhile. */
   #failed(call: PublishCall, error: FelixError): void {
     const lane = call.work.lane!;
-    const { scope: { route }, viaOwner, shard } = lane;
+    const { scope: { route }, viaOwner, shard, isProbing } = lane;
     const ledShard = viaOwner ? shard : null;
     const target = { routes: this.#routes, route, ledShard, isForwarded: true };
-    const next = nextAttempt(this.#core, call, target, error);
-    const isOwn = !isOutage(error) && !error.outcomeUnknown;
-    const isRerouted = "afterMs" in next && next.afterMs === null;
-    if (isOwn) this.#recovered(call);
-    else if (lane.recovery?.probe === call && !error.outcomeUnknown && !isRerouted) {
-      this.#failHeld(lane, error);
+    const isRefusedByOutage = isOutage(error) && !error.outcomeUnknown;
+    const keepsPlace = (isRefusedByOutage || error.outcomeUnknown) &&
+      !this.#core.settings.pools.roundRobin;
+    if (keepsPlace && isRefusedByOutage) lane.stop();
+    let isRerouted = viaOwner;
+    if (call.isDone) reroute(target, error, true);
+    else {
+      const next = nextAttempt(this.#core, call, target, error);
+      isRerouted = "afterMs" in next && next.afterMs === null;
+      if ("reject" in next) this.reject(call, next.reject);
+      else if (!keepsPlace) this.#later(call, next.afterMs);
+      else {
+        call.work.retryAtMs = monotonicMs() + (next.afterMs ?? 0);
+        lane.stop();
+      }
     }
-    if ("reject" in next) this.reject(call, next.reject);
-    else if (isOwn || !this.#waitsForProbe(call, lane)) this.#later(call, next.afterMs);
-    else call.work.retryAtMs = monotonicMs() + (next.afterMs ?? 0);
+    if (isProbing && isRefusedByOutage && !isRerouted) this.#failWaiting(lane, error, null, call);
   }
 
-  /** Holds back a call that has failed in an outage, unless it is or becomes a probe. */
-  #waitsForProbe(call: PublishCall, lane: CallLane): boolean {
-    if (this.#core.settings.pools.roundRobin || call.isDone || this.#probed.has(call)) return false;
-    if (lane.recovery !== null) {
-      call.state = "waiting";
-      return lane.recovery.holds(call);
-    }
-    lane.recovery = new LaneRecovery(call);
-    this.#probed.set(call, lane);
-    return false;
-  }
-
-  /** Counts a probe's failure for the calls behind it too, so that each ends by its own limits. */
-  #failHeld({ recovery }: CallLane, error: FelixError): void {
+  /** Counts a failure for the calls whose delay is over too, so that each ends by its own limits. */
+  #failWaiting(
+    lane: CallLane,
+    error: FelixError,
+    target: Target | null,
+    probe?: PublishCall,
+  ): void {
     const nowMs = monotonicMs();
-    for (const call of recovery?.held ?? []) {
-      if (nowMs < call.work.retryAtMs) continue;
+    for (const call of lane.calls) {
+      if (call === probe || call.isDone || nowMs < call.work.retryAtMs) continue;
+      if (probe !== undefined && call.work.ack === 0) continue;
       call.attempts++;
-      const next = nextAttempt(this.#core, call, null, error);
+      const next = nextAttempt(this.#core, call, target, error);
       if ("reject" in next) this.reject(call, next.reject);
       else call.work.retryAtMs = nowMs + (next.afterMs ?? 0);
     }
   }
 
-  /** Sends the calls that have waited for `probe`, if it is one. */
-  #recovered(probe: PublishCall): void {
-    const lane = this.#probed.get(probe);
-    if (lane === undefined) return;
-    const calls = lane.recovery!.inCallOrder();
-    this.#probed.delete(probe);
-    lane.recovery = null;
-    for (const call of calls) if (!call.isDone) this.#enqueue(call);
-  }
-
-  /**
-   * Takes a call that has ended out of its lane's recovery, and replaces it if it was the probe.
-   */
-  #leaveRecovery(call: PublishCall): void {
-    call.work.lane?.recovery?.held.delete(call);
-    const lane = this.#probed.get(call);
-    if (lane === undefined) return;
-    this.#probed.delete(call);
-    // Many calls may end in one sweep, so choose afterwards.
-    microtask(() => {
-      const recovery = lane.recovery!;
-      if (!recovery.promote()) return void (lane.recovery = null);
-      this.#probed.set(recovery.probe, lane);
-      this.#later(recovery.probe, Math.max(0, recovery.probe.work.retryAtMs - monotonicMs()));
-    });
-  }
-
   #later(call: PublishCall, delayMs: number | null): void {
     if (call.isDone) return;
+    call.work.lane!.remove(call);
     this.#backingOff.add(call);
     call.later(delayMs, () => {
       this.#backingOff.delete(call);
@@ -404,7 +392,7 @@ export class Publisher implements LaneHost, WriterHost {
     this.#active--;
     if (work.ack === 0) this.#unackedActive--;
     this.#backingOff.delete(call);
-    if (work.lane?.recovery || this.#probed.size > 0) this.#leaveRecovery(call);
+    work.lane?.remove(call);
     if (!work.holdsBytes && this.#waitingForBytes.delete(work)) this.budget.cancel(work);
     if (work.holdsBytes) {
       work.holdsBytes = false;
@@ -417,8 +405,7 @@ export class Publisher implements LaneHost, WriterHost {
     this.#core.counters.publish.forwarded++;
     const shard = call.work.lane!.shard;
     if (shard === null) return;
-    call.work.scope.route.forget(shard, by);
-    this.#routes.learn(call.work.scope.route, shard, owner);
+    this.#routes.forwarded(call.work.scope.route, shard, by, owner);
     const { resource } = call.work.scope;
     this.#core.hooks.call("onForwarded", { resource, shard, owner: owner.nodeId });
   }

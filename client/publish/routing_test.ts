@@ -209,8 +209,12 @@ test("a shard's publishes switch to the leader only once earlier ones are acked"
   await using entry = await ScriptedBroker.start(script, { memory });
   await using client = await connectTo(entry);
   const orders = client.stream("orders");
-  const [a, b] = [orders.publish("a"), orders.publish("b")];
-  await until(() => held.length === 2);
+  const [first, a, b] = [orders.publish("first"), orders.publish("a"), orders.publish("b")];
+  await until(() => held.length === 3);
+  held.shift()!();
+  await first;
+  order.shift();
+  await until(() => client.metrics().connections.open === 2);
   held[0]!();
   await a;
   const c = orders.publish("c");

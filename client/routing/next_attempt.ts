@@ -81,7 +81,7 @@ export function nextAttempt(
 }
 
 /** Forgets a cached leader that did not serve a call, so that the next attempt or call skips it. */
-function reroute(target: Target, error: FelixError, isRetried: boolean): void {
+export function reroute(target: Target, error: FelixError, isRetried: boolean): void {
   const { routes, route, ledShard, leader = error.broker } = target;
   routes.failed(route, error);
   if (!(isRetried || error.retryable) || error.detail?.reason === "tenant_quota") return;

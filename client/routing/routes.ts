@@ -127,7 +127,7 @@ export class Routes {
 
   /** Caches the leader that a broker has reported for a shard. */
   learn(route: Route, shard: number, leader: Leader): boolean {
-    const address = this.#brokerOf(leader)?.address;
+    const address = this.brokerOf(leader)?.address;
     if (address === undefined) return false;
     const reportedMs = monotonicMs();
     const known = route.owner(shard);
@@ -142,7 +142,7 @@ export class Routes {
    * works, so the shard moves only once a connection is open, with a later report.
    */
   forwarded(route: Route, shard: number, by: string, leader: Leader): void {
-    const broker = this.#brokerOf(leader);
+    const broker = this.brokerOf(leader);
     if (broker === null) return;
     const workload = route.kind === "cache" ? "cache" : "publish";
     if (broker.pool(workload).anyOpen === undefined) {
@@ -154,7 +154,8 @@ export class Routes {
     this.learn(route, shard, leader);
   }
 
-  #brokerOf({ nodeId, addr }: Leader): Broker | null {
+  /** The broker at a reported leader's address, if it has one. */
+  brokerOf({ nodeId, addr }: Omit<Leader, "generation">): Broker | null {
     const advertised = parseAdvertisedAddress(addr) ?? this.#brokers.addressOfNode(nodeId);
     return advertised === null ? null : this.#brokers.broker(advertised);
   }
@@ -212,7 +213,7 @@ export class Routes {
   async #loadReachedOwners(route: Route, shard: number): Promise<void> {
     const owners = await this.#askOwners(route);
     const owner = owners.find((each) => each.shard === shard);
-    const broker = owner === undefined ? null : this.#brokerOf(owner);
+    const broker = owner === undefined ? null : this.brokerOf(owner);
     if (broker?.connected === false && !await this.#tryConnect(broker, "event")) return;
     for (const each of owners) this.learn(route, each.shard, each);
   }

@@ -67,6 +67,11 @@ const unknown: BadInputRow[] = [
     then: "continues",
   },
   {
+    name: "deno.publish_resume is never answered, even without a refusal",
+    send: json({ type: "deno.publish_resume", refused_id: 7 }),
+    then: "continues",
+  },
+  {
     name: "request for a disabled feature, UNSUPPORTED offered",
     send: describe,
     answer: { json: { type: "unsupported", request_type: "group_describe", request_id: 9 } },

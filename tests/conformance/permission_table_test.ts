@@ -13,7 +13,8 @@ import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 type Values = Readonly<Record<string, unknown>>;
 
 /** The requests that need no permission, or any one on their stream or cache. */
-const OPEN = words(`auth error extension topology producer_init publish_width stream_shards
+const OPEN = words(`auth error extension topology producer_init publish_width deno.publish_resume
+  stream_shards
   cache_shards shard_owners`);
 /** It lists only the groups of Kafka clients, so `kafka_lag_test.ts` checks it. */
 const KAFKA_GROUPS = "deno.kafka_groups";

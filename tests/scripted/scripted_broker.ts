@@ -77,6 +77,8 @@ export interface Advertised {
   publishWindow: number;
   listenerPorts?: readonly number[];
   maxFrameBytes?: number | undefined;
+  /** The bits of `deno_features`, whose behaviour the script must provide. */
+  privateFeatures?: number | undefined;
 }
 
 /** The features that `MemoryBroker` implements. */
@@ -130,6 +132,7 @@ export class ScriptedBroker implements AsyncDisposable {
     const { transport, cert, key, alpn } = socket;
     const listener = await transport.listen({ hostname: "127.0.0.1", port, cert, key, alpn });
     const advertised: Advertised = {
+      privateFeatures: options.privateFeatures,
       flags: options.flags ?? KNOWN_FLAGS,
       features: options.features ?? DEFAULT_FEATURES,
       featuresHigh: options.featuresHigh ?? 0,
@@ -224,6 +227,7 @@ export class ScriptedBroker implements AsyncDisposable {
   accept(stream: BrokerStream): void {
     const { flags, features, featuresHigh, publishWindow, listenerPorts, maxFrameBytes } =
       this.advertised;
+    const { privateFeatures } = this.advertised;
     stream.send({
       type: "auth_ok",
       server_flags: flags,
@@ -233,6 +237,7 @@ export class ScriptedBroker implements AsyncDisposable {
       ...(listenerPorts === undefined ? {} : { listener_ports: [...listenerPorts] }),
       ...(publishWindow === 0 ? {} : { publish_window: publishWindow }),
       ...(maxFrameBytes === undefined ? {} : { deno_max_frame_bytes: maxFrameBytes }),
+      ...(privateFeatures === undefined ? {} : { deno_features: privateFeatures }),
     });
   }
 

@@ -29,6 +29,7 @@ import type {
   PublishMessage,
   PublishOkMessage,
   PublishRefusedMessage,
+  PublishResumeMessage,
   PublishWidthMessage,
 } from "./messages_publish.ts";
 import type {
@@ -207,6 +208,7 @@ export type Message =
   | PublishMessage
   | PublishBatchMessage
   | PublishWidthMessage
+  | PublishResumeMessage
   | PublishOkMessage
   | PublishErrorMessage
   | ProducerInitMessage

@@ -49,6 +49,14 @@ export interface PublishWidthMessage extends AboutStream {
   readonly routing?: RoutingMapping;
 }
 
+/** Lifts the fence that the refusal of a publish has raised on this stream. No response. */
+export interface PublishResumeMessage {
+  /** Message type. */
+  readonly type: "deno.publish_resume";
+  /** The request id of the refused publish. */
+  readonly refused_id: bigint;
+}
+
 /** Accepts a publish. */
 export interface PublishOkMessage extends WithRequestId {
   /** Message type. */

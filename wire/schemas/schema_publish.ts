@@ -45,6 +45,7 @@ export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
     required("shards", U32),
     optional("routing", ROUTING),
   ),
+  message("deno.publish_resume", required("refused_id", U64)),
   message(
     "publish_ok",
     required("request_id", U64),

@@ -37,7 +37,8 @@ export class Deadlines {
     if (nowMs < this.#earliestMs) return;
     const due = this.#timed.filter((each) => !isOver(each) && each.deadlineMs <= nowMs);
     due.sort((a, b) => a.deadlineMs - b.deadlineMs);
-    for (const publish of due) expired(publish);
+    // The refusal of one publish may settle those behind it.
+    for (const publish of due) if (!isOver(publish)) expired(publish);
     this.#sweep();
   }
 

@@ -39,6 +39,20 @@ function timeOutCommits({ log }: StreamShard, verdict: Promise<void>): void {
   });
 }
 
+Deno.test("withdrawn publishes are refused at once, and never appended", async () => {
+  const { shard, pipeline, publish } = await start({ inflightBytes: 30 });
+  shard.log!.pause();
+  shard.log!.moveHoldMs = 100;
+  // The last one waits for admission.
+  const jobs = [publish(), publish(), publish(), publish()];
+  pipeline.withdraw(shard, jobs[0]!.budget, (job) => job !== jobs[1]);
+  assertEquals(results(jobs), ["moving", "pending", "moving", "moving"]);
+  shard.log!.moveHoldMs = null;
+  shard.log!.proceed();
+  await settled();
+  assertEquals([results(jobs)[1], shard.tail, pipeline.queuedBytes], ["written 0", 1, 0]);
+});
+
 Deno.test("a publish waits for admission and its shard until its own deadline", async () => {
   const { shard, pipeline, publish } = await start({ inflightBytes: 10 });
   shard.log!.pause();

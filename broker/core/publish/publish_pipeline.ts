@@ -127,6 +127,28 @@ export class PublishPipeline {
     return submitted;
   }
 
+  /** Refuses a connection's `chosen` publishes to `shard` that have not reached its log yet. */
+  withdraw(
+    shard: StreamShard,
+    budget: ConnectionBudget,
+    isChosen: (job: PublishJob) => boolean,
+  ): void {
+    const lane = this.#lanes.find(shard);
+    if (lane === undefined) return;
+    const queued = Array.from({ length: lane.jobs.length }, (_, at) => lane.jobs.at(at)!);
+    const outcome = refusalBy(shard) ?? MOVING;
+    for (const publish of [...queued, ...this.admission.waitersOf(budget)]) {
+      if (publish.settled || publish.lane !== lane || !isChosen(publish.job)) continue;
+      if (publish.state === WAITING) this.#giveUp(publish, outcome);
+      else {
+        publish.withdraw();
+        this.#settle(publish, outcome);
+      }
+      this.#queue.unpark(lane);
+      this.#askForPump();
+    }
+  }
+
   /** Runs every publish that can run now: round robin by tenant, in order and batched by shard. */
   pump(): void {
     if (this.#pumping) return;

@@ -18,6 +18,11 @@ export class ShardLanes<Job extends QueuedJob> {
     this.#onRunnable = onRunnable;
   }
 
+  /** The lane of `shard`, if it has one. */
+  find(shard: StreamShard): Lane<Job> | undefined {
+    return this.#shards[shard.handle] === shard ? this.#lanes[shard.handle] : undefined;
+  }
+
   /** The publish queue (lane) of `shard`, which belongs to `tenant`. */
   of(shard: StreamShard, tenant: string): Lane<Job> {
     const { handle } = shard;

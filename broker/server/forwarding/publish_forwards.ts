@@ -11,7 +11,7 @@ import { namesOf } from "../redirect.ts";
 import { MAX_FORWARDED_RECORDS } from "./types.ts";
 import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { PublishRequest } from "../streams/publish_request.ts";
-import { REFUSAL } from "../refusal.ts";
+import { REFUSAL, type Refusal } from "../refusal.ts";
 
 /** The most bytes merged into a batch after its first publish. */
 const MAX_BATCH_BYTES = 1024 * 1024;
@@ -36,11 +36,16 @@ export class PublishForwards {
   readonly #forwards: Forwards;
   readonly #token: string;
   /** By shard, the publishes that wait for the batch in flight. */
-  readonly #lanes = new Map<StreamShard, Waiting[]>();
+  readonly #lanes = new Map<StreamShard | string, Waiting[]>();
+  readonly #isFenced: boolean;
   #waitingBytes = 0;
 
-  /** `token` is the client's token, which is sent with every forwarded batch. */
-  constructor(context: BrokerContext, forwards: Forwards, token: string) {
+  /**
+   * `token` is the client's token, which is sent with every forwarded batch. With `isFenced`, later
+   * publishes wait for the forwards even after this broker has become the shard's leader.
+   */
+  constructor(context: BrokerContext, forwards: Forwards, token: string, isFenced = false) {
+    this.#isFenced = isFenced;
     this.#context = context;
     this.#forwards = forwards;
     this.#token = token;
@@ -53,7 +58,7 @@ export class PublishForwards {
 
   /** Whether publishes to `shard` are in flight, so later ones must queue behind them. */
   holds(shard: StreamShard): boolean {
-    return this.#lanes.has(shard);
+    return this.#lanes.size > 0 && this.#lanes.has(this.#keyOf(shard));
   }
 
   /** Forwards a publish of at most `MAX_FORWARDED_RECORDS` records, and reports its outcome. */
@@ -67,14 +72,32 @@ export class PublishForwards {
     const appliesBackpressure = acked || this.#context.settings.pubIngressWait;
     if (appliesBackpressure) this.#waitingBytes += bytesOf(request);
     const waiting = { request, body: body.slice(), appliesBackpressure: appliesBackpressure };
-    const lane = this.#lanes.get(shard);
+    const lane = this.#lanes.get(this.#keyOf(shard));
     if (lane !== undefined) {
       lane.push(waiting);
       return;
     }
     const own = [waiting];
-    this.#lanes.set(shard, own);
+    this.#lanes.set(this.#keyOf(shard), own);
     void this.#run(shard, own);
+  }
+
+  /** Refuses the acked publishes that wait behind the batch in flight. */
+  refuseWaiting(shard: StreamShard, refusal: Refusal): void {
+    const lane = this.#lanes.get(this.#keyOf(shard));
+    if (lane === undefined) return;
+    const waiting = lane.splice(0);
+    for (const each of waiting) if (!each.request.acked) lane.push(each);
+    this.#settle(
+      waiting.filter(({ request }) => request.acked),
+      { kind: "refusal", refusal },
+      null,
+    );
+  }
+
+  /** A shard's name outlives its object, which is replaced when this broker begins to lead it. */
+  #keyOf(shard: StreamShard): StreamShard | string {
+    return this.#isFenced ? JSON.stringify(namesOf(shard)) : shard;
   }
 
   async #run(shard: StreamShard, lane: Waiting[]): Promise<void> {
@@ -91,7 +114,7 @@ export class PublishForwards {
       });
       this.#settle(taken, result, this.#ownerIn(result, named));
     }
-    this.#lanes.delete(shard);
+    this.#lanes.delete(this.#keyOf(shard));
   }
 
   #ownerIn(result: Forwarded, named: NamedShard): PublishAckOwner | null {

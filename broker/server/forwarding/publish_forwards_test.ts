@@ -59,6 +59,19 @@ function newForwards() {
   return { pipeline, budget, forwards, shard, sent, heard, publish, answer };
 }
 
+Deno.test("the acked publishes that wait can be refused, and free their bytes", async () => {
+  const { pipeline, forwards, shard, sent, heard, publish, answer } = newForwards();
+  publish(1, batchOf("a"));
+  publish(2, batchOf("b"));
+  publish(3, batchOf("c"), false);
+  forwards.refuseWaiting(shard, { code: "shard_unavailable", message: "" });
+  assertEquals(heard, ["2 shard_unavailable"]);
+  await answer({ kind: "published", first: 0, by });
+  await answer({ kind: "published", first: 1, by });
+  assertEquals(sent.map(({ count, isAcked }) => [count, isAcked]), [[1, true], [1, false]]);
+  assertEquals(pipeline.queuedBytes, 0);
+});
+
 Deno.test("publishes that queue behind a forwarded batch are forwarded as one batch", async () => {
   const { pipeline, budget, forwards, shard, sent, heard, publish, answer } = newForwards();
   publish(1, batchOf("a", "b"));

@@ -18,6 +18,7 @@ import type {
   PublishMessage,
   PublishWidthMessage,
 } from "@felix/wire";
+import { DENO_FEATURE_PUBLISH_FENCES, raisesFence } from "@felix/wire/internal";
 import { bodyBytes, PublishChecks, recordBatchOf } from "../../core/mod.ts";
 import type { ConnectionBudget, PublishOutcome, RecordBatch, StreamShard } from "../../core/mod.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
@@ -31,6 +32,7 @@ import type { ClientQuota } from "../quotas/client_quota.ts";
 import { checksRefusal, prepareChecks } from "./checked_publish.ts";
 import { encodeAnswer } from "./publish_answer.ts";
 import type { Answer } from "./publish_answer.ts";
+import { OUT_OF_TURN, PublishFences } from "./publish_fences.ts";
 import { PublishOrder } from "./publish_order.ts";
 import { PublishForwards } from "../forwarding/publish_forwards.ts";
 import { type PublishHead, PublishRequest, refusalOf } from "./publish_request.ts";
@@ -74,12 +76,6 @@ const HELD_UP_BYTES = 512 * 1024;
 /** How often a throttled publish checks whether its connection has closed. */
 const THROTTLE_CHECK_MS = 250;
 
-const OUT_OF_TURN: Refusal = {
-  code: "shard_unavailable",
-  reason: "out_of_turn",
-  message: "this publish could overtake an earlier one; nothing was written, use a new stream",
-};
-
 /** The result of handling a publish frame. If it is a refusal, the caller must send it. */
 export type PublishVerdict =
   | "taken"
@@ -101,11 +97,10 @@ export class Publisher {
   #isThrottled = false;
   /** Whether a checked publish is being prepared, which later publishes must not overtake. */
   #isPreparing = false;
-  /**
-   * By stream, the shards for which a checked publish must be sent again. Later publishes to them
-   * are refused, because forwarding them would let them overtake it.
-   */
-  #outOfTurn: WeakMap<StreamShard["stream"], Set<number>> | null = null;
+  /** Whether the client has asked for fences after any acked publish, not only a checked one. */
+  readonly #fencesAll: boolean;
+  /** Created with the first fence. */
+  #fences: PublishFences | null = null;
   #unanswered = 0;
   /** Bytes of publishes that await their outcome and count towards backpressure. */
   #pendingBytes = 0;
@@ -137,6 +132,7 @@ export class Publisher {
     this.#scopes = new PublishScopes(context, client);
     this.#tenant = context.metrics.tenants.row(client.tenant);
     this.#quota = context.quotas?.of(client.grants) ?? null;
+    this.#fencesAll = (client.privateFeatures & DENO_FEATURE_PUBLISH_FENCES) !== 0;
     this.#sendsOffsets = (client.flags & FLAG_BINARY_PUBLISH_ACK_OFFSET) !== 0;
     this.#acksFollowWrite = context.settings.ackOnCommit || offers(client, FEATURE_ACK_ON_COMMIT);
   }
@@ -175,6 +171,11 @@ export class Publisher {
   /** Records the shard count that the client routes by. A standalone broker ignores it. */
   declareShardCount(message: PublishWidthMessage): void {
     if (this.#context.cluster !== null) this.#shardCount.declare(message);
+  }
+
+  /** Lifts the fence behind a refused publish, of which the client has learned. */
+  resume(refusedId: bigint): void {
+    this.#fences?.lift(refusedId);
   }
 
   /** Handles one binary publish frame. */
@@ -296,15 +297,32 @@ export class Publisher {
   }
 
   #rejectChecked(request: PublishRequest, refusal: Refusal): void {
-    this.#keepTurn(request.shard, refusal);
-    this.#reject(request, refusal);
+    this.#reject(request, this.#fenceBehind(request, refusal));
   }
 
-  /** Refuses the later publishes to a shard, if a checked one must be sent again before them. */
-  #keepTurn({ stream, index }: StreamShard, { code }: Refusal): void {
-    if (code !== "not_leader" && code !== "shard_unavailable") return;
-    this.#outOfTurn ??= new WeakMap();
-    this.#outOfTurn.set(stream, (this.#outOfTurn.get(stream) ?? new Set<number>()).add(index));
+  /**
+   * Refuses the later publishes to a shard, if a change of leader has refused `request`. Returns
+   * the refusal to send for it.
+   */
+  #fenceBehind(request: PublishRequest, refusal: Refusal): Refusal {
+    const { shard, condition } = request;
+    const isOrdered = condition === null ? this.#fencesAll : condition instanceof PublishChecks;
+    if (!isOrdered || !raisesFence(refusal.code)) return refusal;
+    this.#fences ??= new PublishFences();
+    if (this.#fences.has(shard)) return this.#fencesAll ? OUT_OF_TURN : refusal;
+    this.#fences.raise(shard, request.requestId);
+    if (this.#fencesAll) {
+      this.#withdrawQueued(shard);
+      this.#forwards?.refuseWaiting(shard, OUT_OF_TURN);
+    }
+    return refusal;
+  }
+
+  /** Refuses this stream's unanswered publishes that wait for the shard's log. */
+  #withdrawQueued(shard: StreamShard): void {
+    this.#context.pipeline.withdraw(shard, this.budget, (job) => {
+      return job instanceof PublishRequest && job.owner === this && job.acked && !job.settled;
+    });
   }
 
   /**
@@ -345,7 +363,9 @@ export class Publisher {
     const denied = deniedSubject(scope.subjects, publish);
     if (denied !== null) return subjectForbidden(this.client, "stream.append", scope, denied);
     if ("code" in shard) return shard;
-    if (this.#outOfTurn?.get(shard.stream)?.has(shard.index) && head.acked) return OUT_OF_TURN;
+    // Forwarding this publish would let it overtake those that still wait here.
+    if (!shard.served && this.#fencesAll && this.#unanswered > 0) this.#withdrawQueued(shard);
+    if (this.#fences?.has(shard) && head.acked) return OUT_OF_TURN;
     const { count, payloadBytes, blocks = null } = publish;
     const body = "body" in publish ? publish.body : publish.records;
     const publisher = publisherOn(this.#context, shard, this.client.principal);
@@ -440,6 +460,7 @@ export class Publisher {
       this.#context,
       this.#context.forwards!,
       this.client.token,
+      this.#fencesAll,
     );
     this.#forwards.take(request);
     return true;
@@ -511,8 +532,8 @@ export class Publisher {
       }
     }
     this.#context.metrics.publish.result("error", 0);
-    request.refusal ??= refusalOf(outcome, request, this.#context);
-    if (request.condition instanceof PublishChecks) this.#keepTurn(request.shard, request.refusal);
+    const refusal = request.refusal ?? refusalOf(outcome, request, this.#context);
+    request.refusal = this.#fenceBehind(request, refusal);
   }
 
   #accepted(result: "ok" | "accepted", { batch }: PublishRequest): void {

@@ -289,7 +289,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
       DescribeConfigs DescribeCluster DescribeLogDirs`,
   },
   "sets up a session or a login, and stores nothing": {
-    native: "auth error publish_width producer_init",
+    native: "auth error publish_width deno.publish_resume producer_init",
     http: "createToken",
     kafka: "ApiVersions SaslHandshake SaslAuthenticate InitProducerId",
   },

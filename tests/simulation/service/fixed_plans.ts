@@ -37,30 +37,24 @@ const isLoaded = ({ rest }: Plan): boolean => rest !== "none";
 export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "pace: hits of one busy key take one round trip": {
     plan: { ...ALONE, kinds: ["getOrSet"], roundTripMs: 150 },
-    known: { violation: /^pace of getOrSet/, affects: always },
   },
   "pace: touches of one key do not wait for each other": {
     plan: { ...ALONE, kinds: ["get", "touch"] },
-    known: { violation: /^pace/, affects: ({ kinds }) => kinds.includes("touch") },
   },
   "pace: distant adds build no standing queue": {
     plan: { ...USUAL, kinds: ["add"], rate: 200, roundTripMs: 10 },
   },
   "continuity: a reset fails no read of a key that is being written": {
     plan: { ...ALONE, kinds: ["get", "put"], rate: 400 },
-    known: { violation: /^continuity of get/, affects: always },
   },
   "recovery: a publisher with a short timeout outlives a restart": {
     plan: { ...ALONE, rate: 400, roundTripMs: 150, deadline: 5, disturbance: "restart" },
-    known: { violation: /^recovery of (publish|atLeastOnce|withId)/, affects: always },
   },
   "recovery: a busy counter follows its leader": {
     plan: { ...USUAL, kinds: ["count"], rate: 400 },
-    known: { violation: /^(recovery|order) of count/, affects: always },
   },
   "order: publishes keep their order in a move": {
     plan: { ...USUAL, rate: 400 },
-    known: { violation: /^order of (publish|atLeastOnce|withId)/, affects: always },
   },
   "isolation: slow downloads delay no small read": {
     plan: CROWD,

@@ -156,3 +156,25 @@ test("after a lost answer, a publish without an ack waits for no answer", async 
   // Only "second" was never sent, and so its outcome is known.
   assertEquals([behindOutcome, seen], ["timeout", 6]);
 });
+
+for (const outage of ["refusals", "a lost connection"]) {
+  test(`a busy publisher with a short timeout recovers from ${outage}`, async () => {
+    let isDown = true;
+    await using broker = await ScriptedBroker.start({
+      publish(stream, { requestId }) {
+        if (!isDown) void sleep(100).then(() => stream.ack({ requestId, offset: 0n }));
+        else if (outage === "a lost connection") broker.drop();
+        else stream.refusePublish(requestId, "shard_unavailable", "retry");
+        return true;
+      },
+    });
+    await using client = await connectTo(broker, { reconnect: {} });
+    const calls = [];
+    for (let at = 0; at < 1200; at++) {
+      calls.push(codeOf(client.stream("orders").publish("x", { timeoutMs: 1000 })));
+      isDown = at < 400;
+      await sleep(5);
+    }
+    assertEquals(new Set((await Promise.all(calls)).slice(-100)), new Set(["ok"]));
+  });
+}
