@@ -100,7 +100,7 @@ export class SharedLoads {
         load.callers++;
         load.isJoined ||= running !== undefined;
         try {
-          // The running load may be waiting for a request that it sent before an outage was noticed.
+          // The running load may be awaiting a request that it sent before an outage was noticed.
           const result = running && !mustLoad
             ? failFast.run(OPERATION, () => load.result!)
             : load.result!;

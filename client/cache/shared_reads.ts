@@ -1,6 +1,6 @@
-// The reads with which `getOrSet` begins (spec/client.md §9). Rule: a caller shares only a read that
-// is sent after its call. The reads of a key are spread over a round trip, so a late caller waits
-// for a small part of one.
+// The reads with which `getOrSet` begins (spec/client.md §9). Rule: a caller shares only a read
+// that is sent after its call. The reads of a key are spread over a round trip, so a late caller
+// waits for a small part of one.
 
 import { microtask } from "../internal/microtask.ts";
 import { startTimeout } from "../internal/timeout.ts";
@@ -13,12 +13,22 @@ const MIN_PAUSE_MS = 2;
 
 type Value = Uint8Array | null;
 
+/** The result of one read, for which callers can wait before it begins. */
+class Read {
+  resolve!: (value: Value) => void;
+  reject!: (error: unknown) => void;
+  readonly promise = new Promise<Value>((resolve, reject) => {
+    this.resolve = resolve;
+    this.reject = reject;
+  });
+}
+
 /** The reads of a key while any is in flight. */
 class KeyReads {
   /** The read that began in this tick: nothing is sent before that ends. */
   unsent: Promise<Value> | null = null;
   /** The read that late callers wait for. */
-  #next: PromiseWithResolvers<Value> | null = null;
+  #next: Read | null = null;
   #stopTimer: (() => void) | null = null;
   #inFlight = 0;
   #startedMs = 0;
@@ -29,7 +39,7 @@ class KeyReads {
 
   read(): Promise<Value> {
     if (this.unsent !== null) return this.unsent;
-    const { promise } = this.#next ??= Promise.withResolvers();
+    const { promise } = this.#next ??= new Read();
     this.#startIfDue();
     return promise;
   }
@@ -60,7 +70,7 @@ class KeyReads {
     });
   }
 
-  #takeNext(): PromiseWithResolvers<Value> | null {
+  #takeNext(): Read | null {
     const next = this.#next;
     this.#stopTimer?.();
     this.#next = this.#stopTimer = null;

@@ -45,7 +45,7 @@ export function localCommitter(log: SegmentLog): LogCommitter {
 
 /** A write that is appended to the log and then applied to an index. */
 export interface Write {
-  /** What `prepare` must wait for, and later writes with it; asked again afterwards. Never rejects. */
+  /** What this write and later ones must wait for; asked again afterwards. Never rejects. */
   waitsFor?(): Promise<void> | null;
   /**
    * Builds the write's record. Called once, in the order of submission. Returns the payload to

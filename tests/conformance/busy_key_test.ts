@@ -32,7 +32,7 @@ async function startFar(durable = true) {
   return {
     client,
     cache,
-    /** Loses the responses to the requests that were just made, after the broker has served them. */
+    /** Loses the responses to the latest requests, after the broker has served them. */
     async lose(): Promise<void> {
       await sleep(0.75 * ROUND_TRIP_MS);
       for (const connection of connections.splice(0)) connection.close();

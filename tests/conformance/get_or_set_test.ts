@@ -104,7 +104,7 @@ Deno.test("getOrSet", async (test) => {
     assertEquals([await early, await late, await b.getText("late")], ["old", "new", "new"]);
   });
 
-  await test.step("callers keep the running load through their client's own invalidation", async () => {
+  await test.step("callers keep their load through their client's own invalidation", async () => {
     const writes = [
       (key: string) => a.delete(key),
       (key: string) => a.put(key, "new"),
@@ -122,7 +122,7 @@ Deno.test("getOrSet", async (test) => {
     }
   });
 
-  await test.step("a client's own delete does not hide another client's from a caller", async () => {
+  await test.step("a client's own delete does not hide another client's", async () => {
     const { load, started, finish } = heldLoader();
     const early = text(a.getOrSet("both", load));
     await started;

@@ -6,6 +6,7 @@ import process from "node:process";
 import "./adapters_test.ts";
 import "./answer_order_test.ts";
 import "./bad_input_test.ts";
+import "./busy_key_test.ts";
 import "./cache_order_test.ts";
 import "./cache_test.ts";
 import "./cache_upkeep_test.ts";

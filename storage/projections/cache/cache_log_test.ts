@@ -199,7 +199,7 @@ Deno.test("an ordered get sees earlier writes and no later ones", async () => {
 });
 
 for (const valueBytes of [1 << 20, 0]) {
-  Deno.test(`a touch keeps its place among the writes, with ${valueBytes} bytes for values`, async () => {
+  Deno.test(`a touch is in order among writes, with ${valueBytes} bytes for values`, async () => {
     await using world = await World.open({ valueBytes });
     await world.put("k", "v");
     const { cache } = world;
