@@ -2,15 +2,19 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
-import { IN_MEMORY } from "../support/permissions.ts";
+import { IN_MEMORY, testInMemory } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { concat, json } from "./frames.ts";
-import { RawConnection } from "./raw_client.ts";
+import { RawConnection, type RawStream } from "./raw_client.ts";
 
 const MIB = 2 ** 20;
 /** Leaves less than 3 MiB for sending. */
 const SMALL = { FELIX_MEMORY_BYTES: `${128 * MIB}` };
+const FROM_DISK = { ...SMALL, FELIX_STREAM_RING_RECORDS: "1" };
+const SCOPE = { tenant_id: "t1", namespace: "default" };
+const READ = { type: "stream_read", ...SCOPE, stream: "events", shard: 0, from: 0, request_id: 1 };
+const GET = { type: "cache_get", ...SCOPE, cache: "sessions", request_id: 1 };
 const USED = "felix_send_memory_bytes";
 const MEASURES = "felix_send_memory_measures_total";
 
@@ -69,4 +73,34 @@ Deno.test("a mirror holds no page once it is complete", async () => {
   for (const key of "abcd") await cache.put(key, new Uint8Array(MIB / 2));
   await Promise.all([1, 2, 3, 4].map(async () => (await cache.mirror({ prefix: "" })).ready));
   await poll(async () => await broker.metric(USED) === 0);
+});
+
+/** Uses up the send memory with an answer that the returned stream leaves unread. */
+async function stallLargeGet(broker: DevBroker, raw: RawConnection): Promise<RawStream> {
+  await using client = await connectTo(broker);
+  await client.cache("sessions").put("large", new Uint8Array(6_000_000));
+  const stalled = await raw.stream();
+  await stalled.send(json({ ...GET, key: "large" }));
+  await poll(async () => await broker.metric(USED) > 6 * MIB);
+  return stalled;
+}
+
+testInMemory("filtered replays and filtered reads do not lock each other out", async () => {
+  await using broker = await DevBroker.start({ durable: true, env: FROM_DISK });
+  await using client = await connectTo(broker);
+  await using raw = await RawConnection.connect(broker);
+  const subjects = ["rooms.1"];
+  for (const mib of [1, 0, 0]) {
+    await client.stream("events").publish(new Uint8Array(mib * MIB), { subject: "rooms.1" });
+  }
+  const stalled = await stallLargeGet(broker, raw);
+  const reader = await raw.stream();
+  await reader.send(json({ ...READ, subjects }));
+  const replays = [];
+  while (replays.length < 8) replays.push(await raw.subscribe({ subjects, start: "earliest" }));
+
+  const startMs = performance.now();
+  stalled.cancel();
+  await Promise.all([reader.frame(), ...replays.map(({ events }) => events.frame())]);
+  assertLess(performance.now() - startMs, 500);
 });
