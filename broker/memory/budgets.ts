@@ -22,6 +22,10 @@ const POOL_SHARE = 0.7;
 const SPARE_SHARE = 1 / 2;
 /** The resident part of its memory from which a process is about to be killed. */
 const EXHAUSTED_SHARE = 7 / 8;
+/** The resident part of its memory up to which a process has room for reads beyond their budget. */
+const ROOMY_SHARE = 5 / 8;
+/** A read takes several times its size in copies and garbage. */
+const READ_WEIGHT = 8;
 /** Shares of the heap. */
 const BUDGETS = {
   jobs: { share: 3 / 5, maxMib: Infinity },
@@ -70,6 +74,11 @@ export function spareBytes(memoryBytes: number, workers: number): number {
 /** Whether the process really uses nearly all of `memoryBytes`. */
 export function isExhausted(memoryBytes: number): boolean {
   return Deno.memoryUsage().rss > EXHAUSTED_SHARE * memoryBytes;
+}
+
+/** What the reads of one of a broker's `workers` may add, going by the memory in real use. */
+export function sendRoomBytes(memoryBytes: number, workers: number): number {
+  return (ROOMY_SHARE * memoryBytes - Deno.memoryUsage().rss) / READ_WEIGHT / workers;
 }
 
 /** The default of a budget, in whole mebibytes. */

@@ -1,11 +1,12 @@
 // One worker's budget for all that waits to be sent to clients: answers, replayed history and the
-// queues of subscribers (spec/operations.md §3.15). When it is used up, large reads wait in order
-// of arrival and stalled readers give memory back. Readers that read always keep a part of it.
-
-import { Ring } from "../core/mod.ts";
+// queues of subscribers (spec/operations.md §3.15). When it is used up and the process has no room,
+// large reads wait and stalled readers give memory back. Small reads have a share of their own.
+// Every read takes memory first (a history turn is memory), then a scan slot, then a file handle.
 
 /** A smaller read never waits, and a smaller buffer is not counted. */
 export const LARGE_BYTES: number = 64 * 1024;
+/** The largest small read. A connection that holds this much from small reads starts no other. */
+export const SMALL_BYTES: number = 512 * 1024;
 /** A reader that has taken nothing for this long is stalled. */
 export const STALLED_MS = 1000;
 /**
@@ -15,10 +16,14 @@ export const STALLED_MS = 1000;
 const SLOW_STALLED_MS = 10_000;
 /** A client that leaves answers unread for this long may be disconnected. */
 const ABANDONED_MS = 10_000;
-/** The interval between searches for stalled readers, while the budget is used up. */
+/** The interval between searches for stalled readers, and between measurements of the room. */
 const REVIEW_MS = 100;
-/** The part of the budget that reads keep, however much queues and stalled readers hold. */
+/** The part of the budget that large reads keep, however much the others hold. */
 const READING_SHARE = 1 / 4;
+/** The part of the budget that small reads in flight keep, however much the others hold. */
+const SMALL_SHARE = 1 / 4;
+/** How many later reads may start before the oldest waiting read does. */
+const MAX_PASSES = 8;
 /** The multiple of the budget from which stalled readers may lose events or their connection. */
 const LOSS_FACTOR = 4;
 
@@ -34,9 +39,31 @@ export interface QueueOwner {
   freeze(): void;
 }
 
+/** The measured memory of the process. */
+export interface ProcessMemory {
+  /** What further reads may take; 0 or less if there is no room. */
+  roomBytes(): number;
+  /** No reader loses events or its connection unless this holds. */
+  isExhausted(): boolean;
+}
+
+/** What one connection, of any protocol, holds. Only `SendMemory` changes it. */
+export class SendAccount {
+  bytes = 0;
+  /** The part of `bytes` that small reads have taken. */
+  smallBytes = 0;
+  /** Its waiting reads that may start as small reads, oldest first. */
+  readonly smallReads: Set<WaitingRead> = new Set();
+}
+
 /** The memory of one stream's unsent bytes, or of one read in flight. */
 export interface Hold {
+  readonly account: SendAccount;
   bytes: number;
+  /** Whether `bytes` is only an upper bound for a read in flight. */
+  isReservation: boolean;
+  /** Whether the bytes are from a read that started in the share of small reads. */
+  isSmall: boolean;
   /** When it was taken, or its reader last made progress. */
   movedMs: number;
   isStalled: boolean;
@@ -45,9 +72,39 @@ export interface Hold {
   readonly disconnect: (() => void) | undefined;
 }
 
-export function emptyHold(disconnect?: () => void): Hold {
-  return { bytes: 0, movedMs: 0, isStalled: false, hasResumed: false, disconnect };
+/** A read that needs memory. Before it settles, it must charge what it keeps to its hold. */
+export interface Read {
+  /** An upper bound of its size. */
+  readonly bytes: number;
+  /** Reads, whatever the size turns out to be. */
+  read(): Promise<void>;
+  /**
+   * For a read of unknown size: reads if `SMALL_BYTES` are enough. Otherwise it keeps nothing and
+   * resolves to `false`, and `read` is called later.
+   */
+  readIfSmall?: (() => Promise<boolean>) | undefined;
 }
+
+interface WaitingRead {
+  readonly reservation: Hold;
+  readonly bytes: number;
+  readonly start: () => void;
+}
+
+export function emptyHold(account: SendAccount, disconnect?: () => void): Hold {
+  return {
+    account,
+    bytes: 0,
+    isReservation: false,
+    isSmall: false,
+    movedMs: 0,
+    isStalled: false,
+    hasResumed: false,
+    disconnect,
+  };
+}
+
+const UNMEASURED: ProcessMemory = { roomBytes: () => 0, isExhausted: () => false };
 
 export class SendMemory {
   /** Set by the memory pool. */
@@ -55,19 +112,32 @@ export class SendMemory {
   /** How often each measure was taken for lack of memory. */
   readonly measures = { wait: 0, rewind: 0, disconnect: 0 };
   readonly queues: Set<QueueOwner> = new Set();
+  readonly #process: ProcessMemory;
   readonly #holds = new Set<Hold>();
-  readonly #waiting = new Ring<() => void>();
+  /** Oldest first. */
+  readonly #waiting = new Set<WaitingRead>();
+  /** The connections with a small read that waits only for the share, in the order of turns. */
+  readonly #smallTurns = new Set<SendAccount>();
+  /** How many reads have started ahead of the oldest waiting read. */
+  #passes = 0;
+  #isNewestNext = false;
   #queuedBytes = 0;
   #heldBytes = 0;
-  /** The part of `#heldBytes` whose readers are stalled. */
-  #stalledBytes = 0;
   /** The part of `#heldBytes` that is only an upper bound for reads in flight. */
   #reservedBytes = 0;
+  /** The part of `#heldBytes` that is neither small nor stalled. */
+  #readingBytes = 0;
+  /** The part of `#reservedBytes` that is small and not stalled. */
+  #smallBytes = 0;
+  /** The room that was measured at `#measuredMs`, less all that was admitted since. */
+  #roomBytes = 0;
+  #measuredMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
 
-  /** No reader loses events or its connection unless `isExhausted` holds for the process. */
-  constructor(readonly isExhausted: () => boolean = () => false) {}
+  constructor(process: ProcessMemory = UNMEASURED) {
+    this.#process = process;
+  }
 
   get usedBytes(): number {
     return this.#queuedBytes + this.#heldBytes;
@@ -78,9 +148,9 @@ export class SendMemory {
     return this.usedBytes - this.#reservedBytes >= this.budgetBytes / 2;
   }
 
-  /** Whether a large read must wait. Its size plays no part, so a read of any size gets a turn. */
-  get mustWait(): boolean {
-    return this.#waiting.length > 0 || this.#isFull;
+  /** Whether a read of `LARGE_BYTES` or more must go through `run`. */
+  get isUsedUp(): boolean {
+    return this.usedBytes >= this.budgetBytes && !this.#isClosed;
   }
 
   /** Counts a batch that has entered its first queue; negative when it has left its last. */
@@ -91,36 +161,40 @@ export class SendMemory {
 
   /** Sets the size of `hold`; 0 releases it. */
   resize(hold: Hold, bytes: number): void {
-    const change = (bytes < LARGE_BYTES ? 0 : bytes) - hold.bytes;
-    if (change === 0) return;
-    this.#grow(hold, change);
+    const countedBytes = bytes < LARGE_BYTES ? 0 : bytes;
+    if (countedBytes === hold.bytes) return;
+    this.#setBytes(hold, countedBytes);
     this.#changed();
   }
 
   /** Notes that the reader of `hold` has taken bytes. */
   moved(hold: Hold): void {
     if (hold.bytes === 0) return;
-    if (hold.isStalled) this.#stalledBytes -= hold.bytes;
-    hold.hasResumed ||= hold.isStalled;
-    hold.isStalled = false;
     hold.movedMs = performance.now();
+    if (!hold.isStalled) return;
+    hold.hasResumed = true;
+    this.#mark(hold, "isStalled", false);
   }
 
   /**
-   * Calls `read` in its turn, which is at once unless `mustWait`, and reserves `bytes` until it
-   * settles. By then, `read` must have charged what it still holds.
+   * Starts a read in its turn, which may be at once, and reserves its size until it settles.
+   * `hold` is that of the stream which will send the result.
    */
-  async run(bytes: number, read: () => Promise<void>): Promise<void> {
-    const hold = emptyHold();
-    if (this.mustWait) await this.#turn(hold, bytes);
-    else this.resize(hold, bytes);
-    this.#reservedBytes += hold.bytes;
+  async run(hold: Hold, { bytes, read, readIfSmall }: Read): Promise<void> {
+    const reservation = emptyHold(hold.account);
+    reservation.isReservation = true;
+    const turn = this.#reserve(reservation, bytes, bytes <= SMALL_BYTES || !!readIfSmall);
+    if (turn !== null) await turn;
+    let isDone = true;
     try {
-      await read();
+      if (reservation.isSmall && readIfSmall) isDone = await readIfSmall();
+      else await read();
     } finally {
-      this.#reservedBytes -= hold.bytes;
-      this.resize(hold, 0);
+      if (isDone && hold.bytes > 0) this.#mark(hold, "isSmall", reservation.isSmall);
+      this.#setBytes(reservation, 0);
+      this.#changed();
     }
+    if (!isDone) await this.run(hold, { bytes: Math.max(bytes, SMALL_BYTES + 1), read });
   }
 
   /** Stops the timer, and lets the waiting reads run. */
@@ -130,54 +204,127 @@ export class SendMemory {
     this.#changed();
   }
 
-  get #isUsedUp(): boolean {
-    return this.usedBytes >= this.budgetBytes && !this.#isClosed;
-  }
-
-  get #isFull(): boolean {
-    return this.#isUsedUp &&
-      this.#heldBytes - this.#stalledBytes >= READING_SHARE * this.budgetBytes;
-  }
-
-  #turn(hold: Hold, bytes: number): Promise<void> {
-    this.measures.wait++;
-    return new Promise((resolve) => {
-      this.#waiting.push(() => {
-        this.#grow(hold, bytes);
-        resolve();
-      });
+  /** Returns a promise to wait for, or `null` if the bytes are reserved already. */
+  #reserve(reservation: Hold, bytes: number, mayBeSmall: boolean): Promise<void> | null {
+    if (this.#waiting.size === 0 && this.#mayAdmit()) {
+      this.#admit(reservation, bytes);
       this.#changed();
-    });
+      return null;
+    }
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const waiting = { reservation, bytes, start: resolve };
+    this.#waiting.add(waiting);
+    if (mayBeSmall) reservation.account.smallReads.add(waiting);
+    this.#updateSmallTurn(reservation.account);
+    this.#changed();
+    if (this.#waiting.has(waiting)) this.measures.wait++;
+    return promise;
   }
 
-  #grow(hold: Hold, bytes: number): void {
+  /** Whether a large read may start. Its size plays no part, so a read of any size gets a turn. */
+  #mayAdmit(): boolean {
+    if (!this.isUsedUp || this.#readingBytes < READING_SHARE * this.budgetBytes) return true;
+    const nowMs = performance.now();
+    if (nowMs - this.#measuredMs >= REVIEW_MS) this.#measureRoom(nowMs);
+    return this.#roomBytes > 0;
+  }
+
+  #measureRoom(nowMs: number): void {
+    this.#measuredMs = nowMs;
+    // The reads in flight may not have allocated their memory yet.
+    this.#roomBytes = this.#process.roomBytes() - this.#reservedBytes;
+  }
+
+  #admit(reservation: Hold, bytes: number): void {
+    this.#roomBytes -= bytes;
+    this.#setBytes(reservation, bytes);
+  }
+
+  /** Starts the waiting reads that may start now. */
+  #changed(): void {
+    while (this.#waiting.size > 0 && this.#mayAdmit()) this.#start(this.#nextLarge(), false);
+    while (this.#smallTurns.size > 0 && this.#smallBytes < SMALL_SHARE * this.budgetBytes) {
+      const account = firstOf(this.#smallTurns);
+      this.#smallTurns.delete(account);
+      this.#start(firstOf(account.smallReads), true);
+    }
+    if (this.isUsedUp) this.#timer ??= setTimeout(this.#review, REVIEW_MS);
+  }
+
+  #start(waiting: WaitingRead, isSmall: boolean): void {
+    const { reservation, bytes } = waiting;
+    this.#waiting.delete(waiting);
+    reservation.account.smallReads.delete(waiting);
+    reservation.isSmall = isSmall;
+    this.#admit(reservation, isSmall ? Math.min(bytes, SMALL_BYTES) : bytes);
+    waiting.start();
+  }
+
+  /**
+   * Chooses among the reads of the connections that hold the least. The oldest and the newest take
+   * turns, so that a later read need not outwait a crowd that will stall.
+   */
+  #nextLarge(): WaitingRead {
+    const oldest = firstOf(this.#waiting);
+    let next = oldest;
+    if (this.#passes < MAX_PASSES) {
+      for (const waiting of this.#waiting) {
+        const difference = rankOf(waiting) - rankOf(next);
+        if (difference < 0 || (difference === 0 && this.#isNewestNext)) next = waiting;
+      }
+      this.#isNewestNext = !this.#isNewestNext;
+    }
+    this.#passes = next === oldest ? 0 : this.#passes + 1;
+    return next;
+  }
+
+  #updateSmallTurn(account: SendAccount): void {
+    const isReady = account.smallReads.size > 0 && account.smallBytes < SMALL_BYTES;
+    if (isReady) this.#smallTurns.add(account);
+    else this.#smallTurns.delete(account);
+  }
+
+  #setBytes(hold: Hold, bytes: number): void {
     if (hold.bytes === 0) {
       hold.movedMs = performance.now();
-      hold.isStalled = false;
-      hold.hasResumed = false;
       this.#holds.add(hold);
     }
-    hold.bytes += bytes;
-    this.#heldBytes += bytes;
-    if (hold.isStalled) this.#stalledBytes += bytes;
-    if (hold.bytes === 0) this.#holds.delete(hold);
+    this.#count(hold, bytes - hold.bytes);
+    hold.bytes = bytes;
+    this.#updateSmallTurn(hold.account);
+    if (bytes > 0) return;
+    this.#holds.delete(hold);
+    hold.isSmall = false;
+    hold.isStalled = false;
+    hold.hasResumed = false;
   }
 
-  #changed(): void {
-    while (this.#waiting.length > 0 && !this.#isFull) this.#waiting.shift()?.();
-    if (this.#isUsedUp) this.#timer ??= setTimeout(this.#review, REVIEW_MS);
+  #mark(hold: Hold, flag: "isSmall" | "isStalled", value: boolean): void {
+    this.#count(hold, -hold.bytes);
+    hold[flag] = value;
+    this.#count(hold, hold.bytes);
+    this.#updateSmallTurn(hold.account);
+  }
+
+  /** Adds `bytes` to every sum that `hold` counts in. */
+  #count({ account, isReservation, isSmall, isStalled }: Hold, bytes: number): void {
+    this.#heldBytes += bytes;
+    account.bytes += bytes;
+    if (isReservation) this.#reservedBytes += bytes;
+    if (isSmall) account.smallBytes += bytes;
+    if (isStalled) return;
+    if (!isSmall) this.#readingBytes += bytes;
+    else if (isReservation) this.#smallBytes += bytes;
   }
 
   readonly #review = (): void => {
     const nowMs = performance.now();
     for (const hold of this.#holds) {
       const limitMs = hold.hasResumed ? SLOW_STALLED_MS : STALLED_MS;
-      if (hold.isStalled || nowMs - hold.movedMs < limitMs) continue;
-      hold.isStalled = true;
-      this.#stalledBytes += hold.bytes;
+      if (!hold.isStalled && nowMs - hold.movedMs >= limitMs) this.#mark(hold, "isStalled", true);
     }
     this.#shortenQueues(nowMs);
-    if (this.isExhausted()) this.#disconnectAbandoned(nowMs);
+    if (this.#process.isExhausted()) this.#disconnectAbandoned(nowMs);
     this.#timer = undefined;
     this.#changed();
   };
@@ -190,7 +337,7 @@ export class SendMemory {
       if (this.#queuedBytes < this.budgetBytes) return;
       if (queue.isLagging) queue.rewind();
     }
-    if (this.#queuedBytes < LOSS_FACTOR * this.budgetBytes || !this.isExhausted()) return;
+    if (this.#queuedBytes < LOSS_FACTOR * this.budgetBytes || !this.#process.isExhausted()) return;
     for (const queue of stalled) queue.freeze();
   }
 
@@ -205,4 +352,14 @@ export class SendMemory {
       hold.disconnect?.();
     }
   }
+}
+
+/** Connections whose memory differs by less than a small read can count as equals. */
+function rankOf({ reservation }: WaitingRead): number {
+  return Math.floor(reservation.account.bytes / SMALL_BYTES);
+}
+
+/** The oldest item of a set that is not empty. */
+function firstOf<Item>(items: ReadonlySet<Item>): Item {
+  return items.values().next().value!;
 }

@@ -17,6 +17,7 @@ import {
   isExhausted,
   isHeapCapped,
   poolBytes,
+  sendRoomBytes,
   spareBytes,
 } from "../memory/budgets.ts";
 import { MemoryPool } from "../memory/memory_pool.ts";
@@ -99,7 +100,10 @@ export function makeParts(
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log, clock),
   });
   const { memoryBytes = Number.MAX_SAFE_INTEGER, sharedBudgets = [] } = settings;
-  const sending = new SendMemory(() => isExhausted(memoryBytes));
+  const sending = new SendMemory({
+    roomBytes: () => sendRoomBytes(memoryBytes, settings.workers),
+    isExhausted: () => isExhausted(memoryBytes),
+  });
   const pool = new MemoryPool({
     poolBytes: poolBytes(memoryBytes, settings.workers),
     spareBytes: () => spareBytes(memoryBytes, settings.workers),

@@ -14,6 +14,7 @@ import { AuthRefused } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
 import { ConnectionActivity } from "./admin/connection_activity.ts";
 import { AnswerBudget } from "./output/answer_budget.ts";
+import { SendAccount } from "../memory/send_memory.ts";
 import type { BrokerContext } from "./context.ts";
 import { clientInfoOf } from "./negotiation.ts";
 import type { ClientInfo } from "./negotiation.ts";
@@ -102,6 +103,8 @@ export class ClientConnection {
   readonly preauth: PreauthGate;
   /** Bytes of pending responses on all streams of this connection. */
   readonly answers: AnswerBudget = new AnswerBudget();
+  /** The connection's part of the send memory. */
+  readonly sendAccount: SendAccount = new SendAccount();
   /** Event streams by subscription id. */
   readonly subscriptions = new Map<bigint, Feed>();
   readonly activity: ConnectionActivity;
@@ -130,6 +133,7 @@ export class ClientConnection {
   #authTimer: ReturnType<typeof setTimeout> | undefined;
   /** Whether the connection was closed for exceeding the limits before authentication. */
   #isShut = false;
+  #isClosedUnread = false;
 
   readonly #maker: SessionMaker;
 
@@ -387,6 +391,17 @@ export class ClientConnection {
   /** Closes the connection immediately. */
   close(code: number, reason: string): void {
     this.#connection.close(code, reason);
+  }
+
+  /** Closes the connection to free the memory of the responses that its client has not read. */
+  closeUnread(): void {
+    if (this.#isClosedUnread) return;
+    this.#isClosedUnread = true;
+    this.#context.log.warn("client disconnected: responses were left unread", {
+      remote_addr: this.remoteAddress,
+      unread_bytes: this.sendAccount.bytes,
+    });
+    this.close(CLOSE_SHUTDOWN, "responses were left unread");
   }
 
   readonly #authTimeout = (): void => {

@@ -18,6 +18,13 @@ const GET = { type: "cache_get", ...SCOPE, cache: "sessions", request_id: 1 };
 const USED = "felix_send_memory_bytes";
 const MEASURES = "felix_send_memory_measures_total";
 
+/** Sets the resident memory that in-memory brokers measure. */
+function resident(mib: number): Disposable {
+  const { memoryUsage } = Deno;
+  Deno.memoryUsage = () => ({ ...memoryUsage(), rss: mib * MIB });
+  return { [Symbol.dispose]: () => void (Deno.memoryUsage = memoryUsage) };
+}
+
 for (const policy of ["drop_new", "block"]) {
   Deno.test(`stalled ${policy} subscribers share their batches, and miss nothing`, async () => {
     const env = { ...SMALL, FELIX_SUB_QUEUE_POLICY: policy };
@@ -42,6 +49,7 @@ for (const policy of ["drop_new", "block"]) {
 for (const durable of [false, true]) {
   const kind = durable ? "a durable" : "an in-memory";
   Deno.test(`a large get of ${kind} cache waits, and no later write overtakes it`, async () => {
+    using _memory = resident(100);
     await using broker = await DevBroker.start({ durable, env: SMALL });
     await using client = await connectTo(broker);
     await client.cache("sessions").put("large", new Uint8Array(6_000_000));
@@ -86,6 +94,7 @@ async function stallLargeGet(broker: DevBroker, raw: RawConnection): Promise<Raw
 }
 
 testInMemory("filtered replays and filtered reads do not lock each other out", async () => {
+  using _memory = resident(100);
   await using broker = await DevBroker.start({ durable: true, env: FROM_DISK });
   await using client = await connectTo(broker);
   await using raw = await RawConnection.connect(broker);
@@ -103,4 +112,79 @@ testInMemory("filtered replays and filtered reads do not lock each other out", a
   stalled.cancel();
   await Promise.all([reader.frame(), ...replays.map(({ events }) => events.frame())]);
   assertLess(performance.now() - startMs, 500);
+});
+
+testInMemory("a large get does not wait while the process has room", async () => {
+  using _memory = resident(10);
+  await using broker = await DevBroker.start({ durable: true, env: SMALL });
+  await using client = await connectTo(broker);
+  await using raw = await RawConnection.connect(broker);
+  await stallLargeGet(broker, raw);
+  assertEquals((await client.cache("sessions").get("large"))?.length, 6_000_000);
+  assertEquals(await broker.metric(MEASURES, 'measure="wait"'), 0);
+});
+
+testInMemory("without room, small reads of every kind pass a large answer", async () => {
+  using _memory = resident(100);
+  await using broker = await DevBroker.start({ durable: true, env: FROM_DISK });
+  await using client = await connectTo(broker);
+  await using raw = await RawConnection.connect(broker);
+  const stream = client.stream("events");
+  const cache = client.cache("sessions");
+  for (const bytes of [1, MIB, 1]) await stream.publish(new Uint8Array(bytes), { subject: "a" });
+  await cache.put("page", new Uint8Array(100_000));
+  await stallLargeGet(broker, raw);
+
+  const startMs = performance.now();
+  assertEquals((await cache.get("page"))?.length, 100_000);
+  for (const filter of [{}, { subjects: ["a"] }]) {
+    const { records } = await stream.read({ from: 0n, maxRecords: 1, ...filter });
+    assertEquals(records.length, 1);
+  }
+  await using replay = await stream.subscribe({ start: 0n });
+  await replay.next();
+  await using mirror = await cache.mirror({ prefix: "page" });
+  await mirror.ready;
+  assertLess(performance.now() - startMs, 500);
+});
+
+testInMemory("a read that turns out to be large waits, and is not shortened", async () => {
+  using _memory = resident(100);
+  await using broker = await DevBroker.start({ durable: true, env: FROM_DISK });
+  await using client = await connectTo(broker);
+  await using raw = await RawConnection.connect(broker);
+  const stream = client.stream("events");
+  const sizes = [MIB, 300_000, 300_000, 300_000, 1];
+  for (const bytes of sizes) await stream.publish(new Uint8Array(bytes));
+  await stallLargeGet(broker, raw);
+
+  const startMs = performance.now();
+  const waited = async <Result>(read: Promise<Result>): Promise<Result> => {
+    const result = await read;
+    assertLess(500, performance.now() - startMs);
+    return result;
+  };
+  const { events } = await raw.subscribe({ start: "earliest" });
+  await using mirror = await client.cache("sessions").mirror({ prefix: "large" });
+  const [payloads, page, first] = await Promise.all([
+    waited(events.events(1)),
+    waited(stream.read({ from: 1n })),
+    waited((await raw.stream()).ask({ ...READ, max_bytes: 100_000 })),
+    waited(mirror.ready),
+  ]);
+  payloads.push(...await events.events(sizes.length - payloads.length));
+  assertEquals(payloads.map(({ length }) => length), sizes);
+  assertEquals(page.records.length, 4);
+  assertEquals(first["next_offset"], 1);
+  assertEquals(mirror.size, 1);
+});
+
+testInMemory("a client that is disconnected for unread answers is logged once", async () => {
+  using _memory = resident(120);
+  await using broker = await DevBroker.start({ durable: true, env: SMALL });
+  await using raw = await RawConnection.connect(broker);
+  await stallLargeGet(broker, raw);
+  for (const _ of "abc") await (await raw.stream()).send(json({ ...GET, key: "large" }));
+  await raw.connection.closed;
+  assertEquals(broker.stdout.match(/responses were left unread/g)?.length, 1);
 });

@@ -80,6 +80,7 @@ export async function watchCache(
     {
       id,
       client,
+      sendAccount: connection.sendAccount,
       identity,
       lastMessage: last,
       sendsExpiry: request.tell_expiry === true,

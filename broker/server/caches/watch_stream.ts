@@ -8,7 +8,7 @@ import { StorageError } from "@felix/storage";
 import type { CacheChange, CacheWatch } from "@felix/storage";
 import type { SendStream } from "@felix/transport";
 import { HistoryTurns } from "../../memory/history_turns.ts";
-import { emptyHold } from "../../memory/send_memory.ts";
+import { emptyHold, type Hold, type SendAccount } from "../../memory/send_memory.ts";
 import type { Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import type { LogIdentity } from "../log_identity.ts";
@@ -38,6 +38,7 @@ const PROGRESS = { everyMs: 5000, offsets: 256 };
 export interface WatchStreamOptions {
   readonly id: bigint;
   readonly client: ClientInfo;
+  readonly sendAccount: SendAccount;
   /** Whether the client asked to distinguish expiries from deletions. */
   readonly sendsExpiry: boolean;
   /** Whether the client asked for `deno.watch_progress`. */
@@ -57,7 +58,7 @@ export class WatchStream implements Deliverer, Feed {
   readonly #options: WatchStreamOptions;
   readonly #onEnd: () => void;
   /** The write in flight, and the page of history that it is from. */
-  readonly #hold = emptyHold();
+  readonly #hold: Hold;
   readonly #turns: HistoryTurns;
   /** A write or read is in flight, or delivery has not begun yet. */
   #busy = true;
@@ -88,7 +89,8 @@ export class WatchStream implements Deliverer, Feed {
     this.#options = options;
     this.client = options.client;
     this.#onEnd = onEnd;
-    this.#turns = new HistoryTurns(context);
+    this.#hold = emptyHold(options.sendAccount);
+    this.#turns = new HistoryTurns(context, this.#hold);
     this.#toldOffset = watch.behind ? 0 : watch.resumeOffset;
     watch.onReady = (): void => {
       if (watch.ended) options.identity?.freeze();
@@ -170,13 +172,17 @@ export class WatchStream implements Deliverer, Feed {
   /** Reads the next page of history, in this turn or the next. */
   #fetch(): void {
     const watch = this.#watch;
-    const read = async (): Promise<void> => {
-      if (!this.#ended && !watch.ended) await watch.fetch();
+    const fetch = async (limitBytes: number): Promise<number> => {
+      if (this.#ended || watch.ended) return 0;
+      await watch.fetch(limitBytes);
+      return watch.pageBytes;
+    };
+    const deliver = (): void => {
       this.#busy = false;
       this.deliver();
     };
     this.#busy = true;
-    this.#turns.run(read).catch((error) => this.#unreadable(error));
+    this.#turns.run(fetch, deliver).catch((error) => this.#unreadable(error));
   }
 
   get #turnBytes(): number {

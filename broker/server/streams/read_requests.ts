@@ -13,16 +13,21 @@ import type {
 import { objectPath } from "../../auth/object_path.ts";
 import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
 import type { PageResult, StreamShard } from "../../core/mod.ts";
+import { SMALL_BYTES } from "../../memory/send_memory.ts";
 import { confirmed } from "../confirmed.ts";
+import type { BrokerContext } from "../context.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { offersHigh } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
-import type { LogCall, Reply } from "../request_types.ts";
+import type { LogCall } from "../request_types.ts";
+import { findShard } from "./find_shard.ts";
 
 export type ReadRequest = StreamReadMessage | OffsetForTimeMessage | StateGetMessage;
 
 /** A backward read answers after this long, so that its client sees the progress of a search. */
 const SEARCH_MS = 1000;
+/** What a record adds to a response, besides its payload, key and headers. */
+const RECORD_BYTES = 64;
 
 /** The most payload bytes in the response. */
 export function readBytes(request: ReadRequest): number {
@@ -34,11 +39,43 @@ export function readBytes(request: ReadRequest): number {
  * Answers a request to a durable shard that is served here.
  * @throws {StorageError} @throws {CommitUnknownError} another broker may lead the shard by now
  */
-export function answerRead(request: ReadRequest, { context, shard, client }: LogCall): Reply {
+export function answerRead(
+  request: ReadRequest,
+  { context, shard, client }: Pick<LogCall, "context" | "shard" | "client">,
+): Promise<Message> {
   const dueMs = context.nowMs() + SEARCH_MS;
   const start = () => read(shard, request, client, () => context.nowMs() >= dueMs);
-  const isScan = "subjects" in request || "newest" in request;
-  return confirmed(shard, isScan ? context.scans.run(start) : start());
+  return confirmed(shard, isScan(request) ? context.scans.run(start) : start());
+}
+
+/**
+ * The whole response to a read, if it is small (spec/operations.md §3.15). Otherwise `null`, also
+ * for a read that is refused or fails: it must then be served like any other.
+ */
+export async function readSmallPage(
+  context: BrokerContext,
+  client: ClientInfo,
+  request: StreamReadMessage,
+): Promise<Message | null> {
+  const shard = findShard(context, client, "stream.read", request);
+  if ("code" in shard || shard.log === null) return null;
+  // A lower limit would not make a scan read less.
+  const isLimited = !isScan(request) && maxBytesOf(request) > SMALL_BYTES;
+  const asked = isLimited ? { ...request, max_bytes: BigInt(SMALL_BYTES) } : request;
+  const end = Math.min(Number(request.end ?? Infinity), shard.end);
+  const page = await answerRead(asked, { context, shard, client }).catch(() => null);
+  if (page?.type !== "stream_records") return page;
+  const isWhole = page.next_offset >= end || page.records.length === request.max_records;
+  if (isLimited && !isWhole) return null;
+  let bytes = 0;
+  for (const { payload, block } of page.records) {
+    bytes += RECORD_BYTES + payload.length + (block?.length ?? 0);
+  }
+  return bytes <= SMALL_BYTES ? page : null;
+}
+
+function isScan(request: ReadRequest): boolean {
+  return "subjects" in request || "newest" in request;
 }
 
 async function read(

@@ -44,9 +44,16 @@ export class ShardRequests {
     this.#answers = answers;
   }
 
-  /** Serves one request. Returns whether the stream stays open. */
-  serve(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): boolean {
-    const reply = this.#start(request, row);
+  /**
+   * Serves one request. Returns whether the stream stays open. `page` is the response to a read
+   * that is already done.
+   */
+  serve(
+    request: ShardRequest,
+    row: LogRow<Message> | HandlerRow<Message>,
+    page?: Message,
+  ): boolean {
+    const reply = page === undefined ? this.#start(request, row) : Promise.resolve(page);
     const isTrim = request.type === "trim_before";
     const isForbidden = "code" in reply && reply.code === "forbidden";
     if (isForbidden && (!isTrim || reply === REFUSAL.tenantMismatch)) {

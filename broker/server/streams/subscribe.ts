@@ -104,6 +104,7 @@ export async function subscribe(
     ...content,
     identity,
     client,
+    sendAccount: connection.sendAccount,
   }, () => {
     shard.onGone.delete(onGone);
     shard.unsubscribe(subscriber);

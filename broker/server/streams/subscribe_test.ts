@@ -7,7 +7,7 @@ import { runInNewContext } from "node:vm";
 import type { SendStream } from "@felix/transport";
 import { streamIn } from "../../core/testing/core_fixture.ts";
 import { StreamRegistry } from "../../core/mod.ts";
-import { SendMemory } from "../../memory/send_memory.ts";
+import { SendAccount, SendMemory } from "../../memory/send_memory.ts";
 import { createBrokerMetrics } from "../../metrics/counters.ts";
 import { AnswerBudget } from "../output/answer_budget.ts";
 import { watchCache } from "../caches/cache_watch.ts";
@@ -61,6 +61,7 @@ async function serve(
   const subscriptions = new Map<bigint, Feed>();
   const connection = {
     subscriptions,
+    sendAccount: new SendAccount(),
     awaitCapacity: () => null,
     reserveSubscription: () => null,
     releaseSubscription: () => {},

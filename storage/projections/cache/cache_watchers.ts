@@ -26,8 +26,11 @@ export interface ValuePages {
   readonly isDone: boolean;
   /** The oldest offset that compaction must retain for the reader; `Infinity` for none. */
   readonly neededFrom: number;
-  /** The next page. @throws {StorageError} `trimmed` if compaction has not waited */
-  next(): Promise<CacheChange[]>;
+  /**
+   * The next page. If it exceeds `limitBytes`, the next call returns the same page.
+   * @throws {StorageError} `trimmed` if compaction has not waited
+   */
+  next(limitBytes?: number): Promise<CacheChange[]>;
 }
 
 export interface WatchedCache {
@@ -261,7 +264,7 @@ export class CacheWatch {
     return this.#page.length - this.#pageAt + this.#live.length - this.#liveAt;
   }
 
-  /** The memory of the page of history that is being taken. */
+  /** The memory of the page of history that is being taken, or that `fetch` found too large. */
   get pageBytes(): number {
     return this.#pageBytes;
   }
@@ -282,14 +285,19 @@ export class CacheWatch {
 
   /**
    * Fetches the next page of history. Call only when drained, one call at a time. If the history
-   * was compacted, the watch ends with `missed`; other read errors reject.
+   * was compacted, the watch ends with `missed`; other read errors reject. A page that exceeds
+   * `limitBytes` is dropped, and the next call reads it again.
    */
-  async fetch(): Promise<void> {
+  async fetch(limitBytes: number = Infinity): Promise<void> {
     const past = this.#past;
     if (past === null) return;
     this.#setPage([]);
     try {
-      this.#setPage(past.kind === "changes" ? await this.#changes(past) : await this.#values(past));
+      const page = past.kind === "changes"
+        ? await this.#changes(past, limitBytes)
+        : await this.#values(past.pages, limitBytes);
+      this.#setPage(page);
+      if (this.#pageBytes > limitBytes) this.#page = [];
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== "trimmed") throw error;
       this.#past = null;
@@ -334,7 +342,7 @@ export class CacheWatch {
   #setPage(page: CacheChange[]): void {
     this.#page = page;
     this.#pageAt = 0;
-    this.#pageBytes = page.reduce((sum, change) => sum + bytesOf(change), 0);
+    this.#pageBytes = bytesOfPage(page);
   }
 
   #lose(from: number): void {
@@ -344,7 +352,7 @@ export class CacheWatch {
     this.onReady?.();
   }
 
-  async #changes(past: { from: number }): Promise<CacheChange[]> {
+  async #changes(past: { from: number }, limitBytes: number): Promise<CacheChange[]> {
     const isSelective = "key" in this.#filter || this.#filter.prefix !== "";
     const span = isSelective && past.from < this.resumeOffset
       ? await this.#changed?.look(this.#filter, past.from, this.resumeOffset)
@@ -352,18 +360,24 @@ export class CacheWatch {
     const { changes, next } = span?.mayMatch === false
       ? { changes: [], next: span.next }
       : await this.#cache.changes(past.from, span?.next ?? this.resumeOffset);
+    const page = changes.filter(({ key }) => this.matches(key));
+    if (bytesOfPage(page) > limitBytes) return page;
     past.from = next;
     if (next >= this.resumeOffset) this.#past = null;
-    return changes.filter(({ key }) => this.matches(key));
+    return page;
   }
 
-  async #values({ pages }: { readonly pages: ValuePages }): Promise<CacheChange[]> {
-    const page = await pages.next();
+  async #values(pages: ValuePages, limitBytes: number): Promise<CacheChange[]> {
+    const page = await pages.next(limitBytes);
     if (!pages.isDone) return page;
     this.#past = null;
     if (this.#missed !== null) this.close();
     return page;
   }
+}
+
+function bytesOfPage(page: readonly CacheChange[]): number {
+  return page.reduce((sum, change) => sum + bytesOf(change), 0);
 }
 
 /** Estimated memory use of a queued change, including object overhead. */

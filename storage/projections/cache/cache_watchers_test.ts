@@ -148,3 +148,16 @@ Deno.test("CA25: the sweep turns an expiry into a delete that watches see", asyn
   await put;
   assertEquals(await world.get("k3"), "new");
 });
+
+Deno.test("a page of history that exceeds the limit is dropped, and read again", async () => {
+  await using world = await World.open();
+  for (const key of "ab") await world.put(key, "v");
+  const starts = [{ kind: "retained" }, { kind: "from", offset: 0 }] as const;
+  for (const start of starts) {
+    const watch = world.watch({ prefix: "" }, { ...start, nowMs: T0 });
+    await watch.fetch(100);
+    assert(watch.pageBytes > 100);
+    assertEquals(watch.queued, 0);
+    assertEquals(await taken(watch), ["0 a=v", "1 b=v"]);
+  }
+});

@@ -55,10 +55,12 @@ export class FirstState implements ValuePages {
     return isShort || isStalled || offset < this.#log.base ? Infinity : offset;
   }
 
-  async next(): Promise<CacheChange[]> {
+  async next(limitBytes: number = Infinity): Promise<CacheChange[]> {
     this.#logBytes = this.#log.payloadBytes;
     const page: CacheChange[] = [];
-    for (let bytes = 0; bytes < PAGE_BYTES && !this.isDone;) {
+    const first = this.#at;
+    let bytes = 0;
+    while (bytes < PAGE_BYTES && !this.isDone) {
       const row = Number(BigInt.asUintN(32, this.#places[this.#at]!));
       const entry = this.#table?.inRow(row, this.#offsetAt(this.#at));
       const changes = entry?.value
@@ -75,6 +77,7 @@ export class FirstState implements ValuePages {
       }
       this.#at += changes.length;
     }
+    if (bytes > limitBytes) this.#at = first;
     return page;
   }
 
