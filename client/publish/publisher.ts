@@ -314,7 +314,7 @@ export class Publisher implements LaneHost, WriterHost {
       // No broker forwards this publish, so waiting for it would stop those that are forwarded.
       const { node_id: nodeId, addr } = refused.not_leader;
       const leader = this.#routes.brokerOf({ nodeId, addr });
-      if (leader?.isOutOfReach) {
+      if (leader?.hasOnlyFailed) {
         lane.stop();
         return this.#failed(call, leader.outOfReachError());
       }

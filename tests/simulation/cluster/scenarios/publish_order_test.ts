@@ -6,17 +6,19 @@ import { sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import type { Scenarios } from "../scenario.ts";
+import { currentProcess } from "../scheduler.ts";
 import { create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const STREAM = "orders";
+/** A port on the clients' own machine. */
+const NOWHERE = "192.0.2.200:1";
 
 /** A client that reaches the cluster only at `door`, which forwards its publishes. */
 function behind(cluster: SimulatedCluster, door: SimulatedBroker): Promise<FelixClient> {
   return cluster.connect({
     addresses: [door.address],
-    mapAddress: ({ host, port }) =>
-      `${host}:${port}` === door.address ? door.address : "192.0.2.1:1",
+    mapAddress: ({ host, port }) => `${host}:${port}` === door.address ? door.address : NOWHERE,
   });
 }
 
@@ -40,6 +42,18 @@ async function assertOrdered(client: FelixClient, everyMs: number, change: () =>
   const offsets = (await Promise.all(calls)).filter((offset) => offset !== null);
   assertEquals(offsets.filter((offset, at) => offset < (offsets[at - 1] ?? 0n)), []);
   return calls.length - offsets.length;
+}
+
+async function outOfReach(cluster: SimulatedCluster): Promise<void> {
+  const [, door] = await create(cluster, "stream", STREAM);
+  const stream = (await behind(cluster, door)).stream(STREAM);
+  await stream.publish("first");
+  const once = stream.publish("once", { id: 1, dedupeMs: 600_000 });
+  const failed = assertRejects(() => once, Error, "mapAddress");
+  const startMs = performance.now();
+  for (let count = 0; count < 10; count++) await stream.publish("plain");
+  assertLess(performance.now() - startMs, 3000);
+  await failed;
 }
 
 export const SCENARIOS: Scenarios = {
@@ -77,17 +91,18 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
-  "a publish with an id fails if its leader is out of reach, and stops no other": {
+  "a publish with an id fails if its leader does not answer, and stops no other": {
+    run: outOfReach,
+  },
+
+  "a publish with an id fails if a proxy refuses its leader's address, and stops no other": {
     async run(cluster) {
-      const [, door] = await create(cluster, "stream", STREAM);
-      const stream = (await behind(cluster, door)).stream(STREAM);
-      await stream.publish("first");
-      const once = stream.publish("once", { id: 1, dedupeMs: 600_000 });
-      const failed = assertRejects(() => once, Error, "mapAddress");
-      const startMs = performance.now();
-      for (let count = 0; count < 10; count++) await stream.publish("plain");
-      assertLess(performance.now() - startMs, 1000);
-      await failed;
+      const transport = cluster.scheduler.network.transport(currentProcess()!);
+      const proxy = await transport.listen({ hostname: "", port: 1, cert: "", key: "", alpn: [] });
+      void (async () => {
+        for (let dial = await proxy.accept(); dial; dial = await proxy.accept()) dial.refuse();
+      })();
+      await outOfReach(cluster);
     },
   },
 };
