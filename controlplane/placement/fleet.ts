@@ -128,7 +128,12 @@ export class Fleet {
     const places = Math.max(1, this.#eligible.length);
     this.cap = Math.max(1, Math.ceil(replicaSet / places));
     const leaders = this.#eligible.filter(({ id }) => this.isFavoured(id)).length || places;
-    this.leaderShare = Math.max(1, Math.ceil(shards.length / leaders));
+    // A sick broker keeps the shards that have no follower, so the others do not share those.
+    const kept = shards.filter(({ assignment }) =>
+      assignment?.replicas.length === 0 && this.isSick(assignment.leader)
+    );
+    const shared = leaders < places ? shards.length - kept.length : shards.length;
+    this.leaderShare = Math.max(1, Math.ceil(shared / leaders));
     for (const assignment of input.assignments) this.#count(undefined, assignment);
     this.loads = new MachineLoads(input, shards);
     const withStorage = this.#eligible.filter(({ hasStorage }) => hasStorage);

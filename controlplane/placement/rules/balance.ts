@@ -108,8 +108,8 @@ export function mayCopyToLead(
 ): boolean {
   const { leader, replicas, pinned } = current;
   if (pinned !== undefined) return false;
-  // The others lead a sick machine's shards only until it recovers, which is not worth a copy.
-  if (fleet.hasSick) return false;
+  // Followers lead a sick machine's shards only until it recovers, which is not worth a copy.
+  if (fleet.hasSick && replicas.length > 0) return false;
   if (fleet.onMachineOf(to, [leader, ...replicas])) return true;
   if (!fleet.loads.hasRoom(shard, to)) return false;
   if (replicas.length === 0) return true;
