@@ -75,7 +75,10 @@ export class FleetHealth {
       const lost = heard.flatMap(({ node_id }) => lostPeers.get(node_id) ?? []);
       reports.set(machine, {
         isHeard: heard.length > 0,
-        hasSlowDisk: heard.some((node) => this.#of(node)?.report?.slow_fsync_ms !== undefined),
+        slowFsyncMs: Math.max(
+          0,
+          ...heard.map((node) => this.#of(node)?.report?.slow_fsync_ms ?? 0),
+        ),
         suspects: new Set(lost.map(machineOf).filter((other) => other !== machine)),
       });
     }
@@ -123,7 +126,11 @@ export class FleetHealth {
   shown(node: Node, majority: MajorityClock | null): NodeHealth | undefined {
     const reported = this.#of(node);
     if (reported?.report === undefined) return undefined;
-    const { clock, ...rest } = reported.report;
+    const { clock, ...given } = reported.report;
+    const fsyncMs = given.slow_fsync_ms;
+    const isFromLoad = fsyncMs !== undefined &&
+      this.#sick.isFromLoad(machineOf(node.node_id), fsyncMs, reported.atMs);
+    const rest = isFromLoad ? { ...given, is_slow_from_load: true } : given;
     if (clock === undefined) return rest;
     const offset_ms = majority && Math.round(reported.baseMs - majority.baseMs);
     return { ...rest, clock: { offset_ms, is_wrong: clock.is_wrong } };

@@ -1,12 +1,16 @@
 // Finds the machines that work, but much worse than the others: those with a slow disk, and those
 // that fail again and again (spec/controlplane.md §7.8). No I/O; times are monotonic. Rule: a fault
-// that half of the machines share is held against none of them.
+// that half of the machines share, or that follows the leaders, is held against none of them.
 
 /** Why other machines should lead instead of one that still works. */
 export type Sickness = "slow" | "unsteady";
 
 /** A disk must stand out for this long, because the others may report the same a little later. */
 const SLOW_FOR_MS = 15_000;
+/** A disk must be fast for this long to count as relieved, and not just restarted. */
+const RELIEVED_FOR_MS = 10_000;
+/** Once load has slowed a disk, only a disk that is this many times slower stands out. */
+const BEYOND_LOAD = 3;
 /** How long a machine stays sick after its disk was last slow, and for each repeated failure. */
 const RECOVERY_MS = 60_000;
 /** A failure is forgotten after this long. */
@@ -20,7 +24,8 @@ const MIN_WITNESSES = 2;
 export interface MachineReport {
   /** Whether any of them has sent a heartbeat recently. */
   readonly isHeard: boolean;
-  readonly hasSlowDisk: boolean;
+  /** The duration of its fsyncs if they are slow; otherwise 0. */
+  readonly slowFsyncMs: number;
   /** The other machines that stopped responding to this one without shutting down. */
   readonly suspects: ReadonlySet<string>;
 }
@@ -29,6 +34,10 @@ class History {
   /** Since when the disk has been slower than the majority's; `null` if it is not. */
   slowSinceMs: number | null = null;
   slowUntilMs = -Infinity;
+  /** When the disk was last reported slow. */
+  slowMs = -Infinity;
+  /** The slow fsyncs of each machine when this one became sick. */
+  slowAtOnset: ReadonlyMap<string, number> = new Map();
   isSuspected = false;
   /** When each recent failure began. */
   failuresMs: number[] = [];
@@ -39,28 +48,45 @@ class History {
 export class SickMachines {
   readonly #histories = new Map<string, History>();
   #outageMs = -Infinity;
+  /** The duration of the slow fsyncs that followed the leaders to another machine; otherwise 0. */
+  #loadFsyncMs = 0;
 
   /** Takes the present reports of all machines, by machine id. */
   observe(reports: ReadonlyMap<string, MachineReport>, nowMs: number): void {
     const isMajority = (count: number): boolean => 2 * count > reports.size;
     const heard = [...reports.values()].filter(({ isHeard }) => isHeard);
-    const areMostFast = isMajority(heard.filter(({ hasSlowDisk }) => !hasSlowDisk).length);
+    const slow = new Map<string, number>();
+    for (const [machine, { slowFsyncMs }] of reports) {
+      if (slowFsyncMs > 0) slow.set(machine, slowFsyncMs);
+    }
+    const areMostFast = isMajority(heard.length - slow.size);
     const witnesses = heard.filter(({ suspects }) => isMajority(reports.size - suspects.size));
     if (!isMajority(witnesses.length)) this.#outageMs = nowMs;
     const accusers = witnesses.filter(({ suspects }) => suspects.size > 0);
     for (const machine of this.#histories.keys()) {
       if (!reports.has(machine)) this.#histories.delete(machine);
     }
-    for (const [machine, { hasSlowDisk }] of reports) {
+    for (const [machine, { isHeard, slowFsyncMs }] of reports) {
       const history = this.#histories.get(machine) ?? new History();
       this.#histories.set(machine, history);
-      noteDisk(history, hasSlowDisk && areMostFast, nowMs);
+      const standsOut = areMostFast && slowFsyncMs > BEYOND_LOAD * this.#loadFsyncMs;
+      if (slowFsyncMs > 0) noteSlowDisk(history, standsOut, slow, nowMs);
+      else history.slowSinceMs = null;
+      if (isHeard) this.#undoIfLoad(machine, history, slow, nowMs);
       const votes = accusers.filter(({ suspects }) => suspects.has(machine)).length;
       noteSuspicion(history, votes, nowMs);
       history.failuresMs = history.failuresMs.filter((atMs) =>
         nowMs - atMs < MEMORY_MS && Math.abs(atMs - this.#outageMs) > OUTAGE_MS
       );
     }
+    const isCalm = this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS);
+    if (isCalm) this.#loadFsyncMs = 0;
+  }
+
+  /** Whether fsyncs of this duration come from load, so that moving leaders does not help. */
+  isFromLoad(machine: string, slowFsyncMs: number, nowMs: number): boolean {
+    return slowFsyncMs <= BEYOND_LOAD * this.#loadFsyncMs &&
+      this.sicknessOf(machine, nowMs) !== "slow";
   }
 
   /** Why `machine` should not lead now; `null` if it is well. */
@@ -71,15 +97,38 @@ export class SickMachines {
     if (nowMs - suspectedMs < (failuresMs.length - 1) * RECOVERY_MS) return "unsteady";
     return nowMs < slowUntilMs ? "slow" : null;
   }
+
+  /** Ends a machine's sickness if it has become fast without its leaders, and another one slow. */
+  #undoIfLoad(
+    machine: string,
+    history: History,
+    slow: ReadonlyMap<string, number>,
+    nowMs: number,
+  ): void {
+    const { slowUntilMs, slowMs, slowAtOnset } = history;
+    if (nowMs >= slowUntilMs || nowMs - slowMs < RELIEVED_FOR_MS) return;
+    const recipients = [...slow].filter(([other]) => !slowAtOnset.has(other));
+    if (recipients.length === 0) return;
+    history.slowUntilMs = -Infinity;
+    // A recipient that is far slower than this machine was has a fault of its own.
+    this.#loadFsyncMs = Math.max(this.#loadFsyncMs, slowAtOnset.get(machine) ?? 0);
+  }
 }
 
-function noteDisk(history: History, standsOut: boolean, nowMs: number): void {
-  if (!standsOut) {
-    history.slowSinceMs = null;
-    return;
+/** A sick machine stays sick while its disk is slow, however slow the others become. */
+function noteSlowDisk(
+  history: History,
+  standsOut: boolean,
+  slow: ReadonlyMap<string, number>,
+  nowMs: number,
+): void {
+  history.slowMs = nowMs;
+  history.slowSinceMs = standsOut ? history.slowSinceMs ?? nowMs : null;
+  if (nowMs >= history.slowUntilMs) {
+    if (nowMs - (history.slowSinceMs ?? nowMs) < SLOW_FOR_MS) return;
+    history.slowAtOnset = slow;
   }
-  history.slowSinceMs ??= nowMs;
-  if (nowMs - history.slowSinceMs >= SLOW_FOR_MS) history.slowUntilMs = nowMs + RECOVERY_MS;
+  history.slowUntilMs = nowMs + RECOVERY_MS;
 }
 
 /** A failure lasts until its last witness withdraws, so that a late heartbeat does not split it. */

@@ -82,6 +82,8 @@ export type HealthReport = z.infer<typeof HealthReportBody>;
 const NodeHealthBody = Machine.extend({
   /** `offset_ms`: how far the broker's clock is ahead of most brokers'; `null`: they disagree. */
   clock: z.object({ offset_ms: Millis.nullable(), is_wrong: z.boolean() }).optional(),
+  /** Set if slow fsyncs have followed the leaders from one machine to another. */
+  is_slow_from_load: z.boolean().optional(),
 }).openapi("NodeHealth");
 
 export type NodeHealth = z.infer<typeof NodeHealthBody>;

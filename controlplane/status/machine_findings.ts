@@ -195,13 +195,21 @@ function* ofRunning(
 
 function* ofSlowness(
   name: string,
-  { slow_fsync_ms, slow_links = [] }: NodeHealth,
+  { slow_fsync_ms, is_slow_from_load, slow_links = [] }: NodeHealth,
 ): Generator<Observation> {
   if (slow_fsync_ms !== undefined) {
     yield {
       code: "disk_slow",
       problem: `the disk of ${name} is slow: an fsync takes about ${slow_fsync_ms} ms`,
       advice: "check that volume's I/O limits and what else uses it, or replace it",
+    };
+  }
+  if (is_slow_from_load) {
+    yield {
+      code: "disk_overloaded",
+      problem: `${name} keeps its leaders, because they have made another disk slow too`,
+      advice:
+        "spread the busiest stream over more shards, read less from disk, or use faster disks",
     };
   }
   if (slow_links.length === 0) return;

@@ -32,7 +32,6 @@ const USUAL: Plan = {
 const ALONE: Plan = { ...USUAL, brokers: 1, disturbance: "reset" };
 const CROWD: Plan = { ...ALONE, kinds: ["read"], rate: 20, disturbance: "crowd" };
 const always = (): boolean => true;
-const isLoaded = ({ rest }: Plan): boolean => rest !== "none";
 
 export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "pace: hits of one busy key take one round trip": {
@@ -66,11 +65,9 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   },
   "rest: leaders stay although one shard makes its disk slow": {
     plan: { ...USUAL, kinds: ["read"], rate: 20, rest: "busyShard" },
-    known: { violation: /^rest/, affects: isLoaded },
   },
   "rest: leaders stay although each shard makes its disk slower": {
     plan: { ...USUAL, kinds: ["read"], rate: 20, rest: "eachShard" },
-    known: { violation: /^rest/, affects: isLoaded },
   },
 };
 

@@ -116,6 +116,31 @@ export const SCENARIOS: Scenarios = {
     return () => volume.isHung = false;
   }),
   "one sick machine: it freezes again and again": oneSick(3, "broker_unsteady", flap),
+  "one sick machine: a new machine still takes shards that have one replica": {
+    profile: { replicas: 1 },
+    pausesMs: 200_000,
+    async run(cluster) {
+      await using _writes = await startWrites(cluster);
+      await create(cluster, "stream", "idle", { shards: SHARDS });
+      slowDisk(1000)(await cluster.leaderOf("orders"));
+      await sleep(BOUND_MS);
+      const added = cluster.addMachine();
+      await poll(() => leads(cluster, added), { deadlineMs: 120_000, everyMs: 2000 });
+    },
+  },
+  "no sick machine: a busy shard slows whichever disk leads it": {
+    pausesMs: 200_000,
+    async run(cluster) {
+      await using _writes = await startWrites(cluster);
+      for (let second = 0; second < 120; second++) {
+        const busy = await cluster.leaderOf("orders");
+        for (const broker of cluster.brokers) broker.volume.slowMs = broker === busy ? 800 : 0;
+        await sleep(1000);
+      }
+      assert((await findings(cluster)).includes("disk_overloaded"));
+      for (const broker of cluster.brokers) assert(await leads(cluster, broker));
+    },
+  },
   "no sick machine: all disks are slow": allSlow(3),
   "no sick machine: the only disk is slow": allSlow(1),
 

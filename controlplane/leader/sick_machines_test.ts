@@ -1,0 +1,62 @@
+// Which machines count as slow, as their disks become slow and fast (spec/controlplane.md §7.8).
+
+import { assertEquals } from "@std/assert";
+import { SickMachines } from "./sick_machines.ts";
+
+/** Returns a function that lets seconds pass with these fsyncs, and names the slow machines. */
+function machines(count: number) {
+  const sick = new SickMachines();
+  const names = [..."abcde"].slice(0, count);
+  let nowMs = 0;
+  return (seconds: number, fsyncMs: Record<string, number>): string => {
+    const reports = new Map(names.map((name) => [
+      name,
+      { isHeard: true, slowFsyncMs: fsyncMs[name] ?? 0, suspects: new Set<string>() },
+    ]));
+    for (let second = 0; second < seconds; second++) sick.observe(reports, nowMs += 1000);
+    return names.filter((name) => sick.sicknessOf(name, nowMs) === "slow").join("");
+  };
+}
+
+Deno.test("slowness that follows the leaders is undone, and not treated again while it lasts", () => {
+  const after = machines(3);
+  assertEquals(after(20, { a: 800 }), "a");
+  assertEquals(after(10, { a: 800, b: 800 }), "a");
+  assertEquals(after(11, { b: 800 }), "");
+  assertEquals(after(3600, { b: 900 }), "");
+  assertEquals(after(3600, { c: 900 }), "");
+  assertEquals(after(600, {}), "");
+  assertEquals(after(20, { c: 900 }), "c");
+});
+
+Deno.test("a disk that is far slower than the load explains is still relieved", () => {
+  const after = machines(3);
+  after(20, { a: 800 });
+  assertEquals(after(60, { b: 800 }), "");
+  assertEquals(after(20, { b: 5000 }), "b");
+});
+
+for (const count of [3, 5]) {
+  Deno.test(`among ${count}, a disk that stays slow without its leaders stays sick`, () => {
+    const after = machines(count);
+    after(20, { a: 800 });
+    assertEquals(after(300, { a: 800, b: 800 })[0], "a");
+    assertEquals(after(300, { a: 800, c: 800 }), "a");
+    assertEquals(after(61, {}), "");
+  });
+}
+
+Deno.test("a restart, which empties a machine's samples, is not taken for relief", () => {
+  const after = machines(3);
+  after(20, { a: 800 });
+  after(8, { b: 800 });
+  assertEquals(after(300, { a: 800, b: 800 }), "a");
+});
+
+Deno.test("a disk that was slow before the handover is no recipient of load", () => {
+  const after = machines(5);
+  assertEquals(after(20, { a: 800, b: 800 }), "ab");
+  assertEquals(after(30, { b: 800 }), "ab");
+  assertEquals(after(31, { b: 800 }), "b");
+  assertEquals(after(20, { b: 800, c: 800 }), "bc");
+});
