@@ -7,8 +7,9 @@ import type {
   GroupJoinMessage,
   GroupUpdateMessage,
 } from "@felix/wire";
-import { filtersProblem } from "@felix/wire/internal";
+import { DENO_FEATURE_SHARD_ORDER, filtersProblem } from "@felix/wire/internal";
 import type { DeliveryChange, DeliverySettings, Group } from "../../core/mod.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
@@ -55,10 +56,13 @@ export async function updateGroup(request: GroupUpdateMessage, call: JournalCall
 /** The members of `group_info` for an ordered or filtered group. @throws {StorageError} */
 export async function describeSettings(
   group: Group,
+  { privateFeatures }: Pick<ClientInfo, "privateFeatures">,
 ): Promise<Pick<GroupInfoMessage, "settings" | "blocked" | "blocking">> {
   const settings = messageOf(group.policy.delivery);
   if (!settings.ordered && !settings.subjects?.length) return {};
-  const records = group.blockingRecords();
+  // A client before 0.8.0 takes every listed record for a failed one, and may dead-letter it.
+  const readsSlow = (privateFeatures & DENO_FEATURE_SHARD_ORDER) !== 0;
+  const records = group.blockingRecords(readsSlow);
   if (records.length === 0) return { settings };
   const blocking: BlockingRecord[] = [];
   for (const { offset, heldMs, ...failure } of records.slice(0, MAX_BLOCKING)) {
