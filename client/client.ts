@@ -17,8 +17,8 @@ import type {
   HandleOptions,
   NamespaceView,
   StreamHandleOptions,
-  ValueOptions,
 } from "./client_types.ts";
+import type { ValueOptions } from "./typed/handle_source.ts";
 import { typedCache } from "./typed/typed_cache.ts";
 import { typedStream } from "./typed/typed_stream.ts";
 import { ValidationTurns } from "./typed/validation_turns.ts";

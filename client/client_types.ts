@@ -1,6 +1,5 @@
 // The client's public interfaces; implementations are elsewhere.
 
-import type { IterableCacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import type {
   BatchGroupHandle,
@@ -11,21 +10,12 @@ import type {
   StreamGroupOptions,
 } from "./groups/group_types.ts";
 import type { FeatureName } from "./config/features.ts";
+import type { HandleSource } from "./typed/handle_source.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
-import type {
-  JobCodec,
-  JobSchema,
-  QueueHandle,
-  QueueOptions,
-  QueueSummary,
-  SchemaInput,
-} from "./jobs/queue_types.ts";
+import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
 import type { ClientStatus } from "./hooks.ts";
 import type { ClientMetrics } from "./metrics.ts";
-import type { StreamHandle } from "./stream/stream_handle.ts";
 import type { CreateTokenOptions } from "./token/user_token.ts";
-import type { TypedCache } from "./typed/cache_types.ts";
-import type { TypedStream } from "./typed/stream_types.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 
 /** Options of `stream`, `cache` and `counters`. */
@@ -55,14 +45,6 @@ export interface StreamHandleOptions extends Omit<HandleOptions, "create"> {
   };
 }
 
-/**
- * Makes a stream or cache take and return values instead of bytes, as a queue does. `schema` is a
- * Standard Schema, which checks each value when it is written and read. `codec` replaces JSON.
- */
-export type ValueOptions<Data, Input = Data> =
-  | { readonly schema: JobSchema<Data> & SchemaInput<Input>; readonly codec?: JobCodec }
-  | { readonly schema?: never; readonly codec: JobCodec };
-
 /** Options of `cache`. */
 export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
   /**
@@ -73,27 +55,12 @@ export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
   create?: boolean | { readonly shards?: number; readonly maxBytes?: number };
 }
 
-// The typed overloads return a type parameter, so that an implementation of only the plain ones
-// still compiles.
-
 /** One namespace of the client's tenant. */
-export interface NamespaceView {
+export interface NamespaceView
+  extends
+    HandleSource<Omit<StreamHandleOptions, "namespace">, Omit<CacheHandleOptions, "namespace">> {
   /** The namespace's name. */
   readonly name: string;
-  /** Returns a handle for a stream of typed values. Leave `Handle` at its default. */
-  stream<Data = unknown, Input = Data, Handle = TypedStream<Data, Input | Data>>(
-    name: string,
-    options: Omit<StreamHandleOptions, "namespace"> & ValueOptions<Data, Input>,
-  ): NoInfer<Handle>;
-  /** Returns a handle for a stream in this namespace. */
-  stream(name: string, options?: Omit<StreamHandleOptions, "namespace">): StreamHandle;
-  /** Returns a handle for a cache of typed values. Leave `Handle` at its default. */
-  cache<Data = unknown, Input = Data, Handle = TypedCache<Data, Input | Data>>(
-    name: string,
-    options: Omit<CacheHandleOptions, "namespace"> & ValueOptions<Data, Input>,
-  ): NoInfer<Handle>;
-  /** Returns a handle for a cache in this namespace. */
-  cache(name: string, options?: Omit<CacheHandleOptions, "namespace">): IterableCacheHandle;
   /** Returns a handle for a cache's counters in this namespace. */
   counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
   /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
@@ -125,7 +92,8 @@ export interface NamespaceView {
 }
 
 /** A client for one tenant. Share it: all methods may be called concurrently. */
-export interface FelixClient extends AsyncDisposable {
+export interface FelixClient
+  extends HandleSource<StreamHandleOptions, CacheHandleOptions>, AsyncDisposable {
   /** The tenant of all operations. */
   readonly tenant: string;
   /** Whether the client was closed. */
@@ -136,20 +104,6 @@ export interface FelixClient extends AsyncDisposable {
   readonly inspect: Inspector;
   /** A view on one namespace. */
   namespace(name: string): NamespaceView;
-  /** Returns a handle for a stream of typed values. Leave `Handle` at its default. */
-  stream<Data = unknown, Input = Data, Handle = TypedStream<Data, Input | Data>>(
-    name: string,
-    options: StreamHandleOptions & ValueOptions<Data, Input>,
-  ): NoInfer<Handle>;
-  /** Returns a handle for a stream; sends no request. */
-  stream(name: string, options?: StreamHandleOptions): StreamHandle;
-  /** Returns a handle for a cache of typed values. Leave `Handle` at its default. */
-  cache<Data = unknown, Input = Data, Handle = TypedCache<Data, Input | Data>>(
-    name: string,
-    options: CacheHandleOptions & ValueOptions<Data, Input>,
-  ): NoInfer<Handle>;
-  /** Returns a handle for a cache; sends no request. */
-  cache(name: string, options?: CacheHandleOptions): IterableCacheHandle;
   /** Returns a handle for a cache's counters; sends no request. */
   counters(cache: string, options?: HandleOptions): CounterHandle;
   /** Returns a handle for a consumer group, which reads a stream as a queue; sends no request. */

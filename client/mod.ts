@@ -32,8 +32,8 @@ export type {
   HandleOptions,
   NamespaceView,
   StreamHandleOptions,
-  ValueOptions,
 } from "./client_types.ts";
+export type { ValueOptions } from "./typed/handle_source.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
 export type {
   CacheClearOptions,

@@ -37,6 +37,14 @@ interface Exported {
   readonly name: string;
   readonly entry: string;
   readonly nodes: readonly ts.Declaration[];
+  readonly inherited: readonly InheritedMethod[];
+}
+
+/** An overload from a base interface, whose doc comment has a simpler `@signature` for readers. */
+interface InheritedMethod {
+  readonly name: string;
+  readonly signature: string;
+  readonly comment: string;
 }
 
 /** The text of each page, by its file's name. */
@@ -74,13 +82,34 @@ function exportedSymbols(): Exported[] {
       // The other entry points export an error's class only as a type.
       if (!symbol.declarations || (found.has(symbol) && name !== "./errors")) continue;
       const entry = `@felix/client${name.slice(1)}`;
-      found.set(symbol, { name: each.name, entry, nodes: symbol.declarations });
+      const nodes = symbol.declarations;
+      const inherited = nodes.filter(ts.isInterfaceDeclaration)
+        .flatMap((node) => node.heritageClauses?.[0]?.types ?? [])
+        .flatMap((base) => inheritedMethods(base, checker));
+      found.set(symbol, { name: each.name, entry, nodes, inherited });
     }
   }
   return [...found.values()];
 }
 
-function section({ name, entry, nodes }: Exported): string[] {
+function inheritedMethods(
+  base: ts.ExpressionWithTypeArguments,
+  checker: ts.TypeChecker,
+): InheritedMethod[] {
+  const declaration = checker.getTypeAtLocation(base).getSymbol()?.declarations?.[0];
+  if (declaration === undefined || !ts.isInterfaceDeclaration(declaration)) return [];
+  return declaration.members.flatMap((member) => {
+    const [comment = "", tagged] = commentOf(member).split(/\s*@signature /);
+    if (tagged === undefined) return [];
+    let signature = tagged;
+    for (const [at, parameter] of (declaration.typeParameters ?? []).entries()) {
+      signature = signature.replaceAll(parameter.name.text, base.typeArguments![at]!.getText());
+    }
+    return [{ name: member.name!.getText(), signature, comment }];
+  });
+}
+
+function section({ name, entry, nodes, inherited }: Exported): string[] {
   const parts = [`## ${name}`, entry === "@felix/client" ? "" : `Import it from \`${entry}\`.`];
   for (const node of nodes) {
     parts.push(code(signatureOf(node)), commentOf(node));
@@ -89,6 +118,10 @@ function section({ name, entry, nodes }: Exported): string[] {
       .filter((member) => !member.name?.getText().startsWith("#"));
     const isMethod = (member: ts.Node) => ts.isFunctionLike(member) && !ts.isAccessor(member);
     parts.push(members.filter((member) => !isMethod(member)).map(listItem).join("\n"));
+    for (const [method, overloads] of Map.groupBy(inherited, (each) => each.name)) {
+      parts.push(`### ${name}.${method}`);
+      for (const { signature, comment } of overloads) parts.push(code(signature), comment);
+    }
     const methods = Map.groupBy(members.filter(isMethod), (member) => member.name?.getText());
     for (const [method = "constructor", overloads] of methods) {
       parts.push(`### ${name}.${method}`);
