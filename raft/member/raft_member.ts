@@ -3,6 +3,7 @@
 // until its deadline, and is never reported as not applied.
 
 import { randomBytes } from "node:crypto";
+import { NO_CONFIGURATION } from "../core/configuration.ts";
 import type { MemberId } from "../core/entry.ts";
 import type { Restored } from "../core/journal_record.ts";
 import type { ChangeRefusal, MembershipChange } from "../core/membership.ts";
@@ -10,6 +11,7 @@ import type { Message } from "../core/messages.ts";
 import type { TransferRefusal } from "../core/transfer.ts";
 import { Journal } from "../journal/journal.ts";
 import type { AccessReason, PeerIdentity } from "../peers/access.ts";
+import { AddressBook } from "../peers/address_book.ts";
 import type { PeerTls } from "../peers/peer_link.ts";
 import type { PeerListener } from "../peers/peer_listener.ts";
 import { openListeners } from "./listeners.ts";
@@ -50,6 +52,7 @@ export const MAX_COMMAND_BYTES: number = 1024 * 1024;
 export class RaftMember {
   readonly #options: MemberOptions;
   readonly #identity: PeerIdentity;
+  readonly #addresses: AddressBook;
   readonly #peers: Peers;
   /** Read for each new connection, so that reloads take effect; `null` without TLS. */
   readonly #tls: { -readonly [Name in keyof PeerTls]: string } | null;
@@ -72,6 +75,7 @@ export class RaftMember {
     this.#options = options;
     this.#journal = journal;
     this.#identity = { memberId, clusterId, token, genesis: journal.restored.genesis };
+    this.#addresses = new AddressBook(options.settings.members);
     this.#peers = new Peers({
       identity: this.#identity,
       tls: this.#tls,
@@ -96,7 +100,8 @@ export class RaftMember {
       if (empty) await journal.write([{ kind: "vote_withheld", withheld: true }]);
       else member.#run(restored);
       const handler = {
-        message: (message: Message) => {
+        message: (message: Message, address: string | null) => {
+          if (address !== null) member.#addresses.learn(message, address);
           member.#isExpected = true;
           member.#loop?.receive(message);
         },
@@ -148,12 +153,12 @@ export class RaftMember {
 
   /** Why the member is not ready; `null` if it is (spec/raft.md §11.1). */
   get notReady(): string | null {
-    return this.#closed ? "draining" : whyNotReady(this.#options.settings, this.#loop);
+    return this.#closed ? "draining" : whyNotReady(this.#options.settings, this.#loop, this.#peers);
   }
 
   /** Whether the member is not ready although another one leads, and so has newer state. */
   get isBehind(): boolean {
-    return isBehindLeader(this.#options.settings, this.#loop);
+    return isBehindLeader(this.#options.settings, this.#loop, this.#peers);
   }
 
   /**
@@ -372,12 +377,9 @@ export class RaftMember {
     return JSON.parse(new TextDecoder().decode(answer.body)) as MemberCondition;
   }
 
-  /** A member's address from the settings, or else from the membership. */
   #addressOf(id: MemberId): string | null {
-    const known = this.#options.settings.members.find((member) => member.id === id);
-    if (known !== undefined) return known.address;
-    const { voters = [], learners = [] } = this.#loop?.replica.core.state.log.configuration ?? {};
-    return [...voters, ...learners].find((member) => member.id === id)?.address ?? null;
+    const configuration = this.#loop?.replica.core.state.log.configuration ?? NO_CONFIGURATION;
+    return this.#addresses.addressOf(id, configuration);
   }
 
   /** Waits until the member has created, joined or restored its group. */

@@ -4,6 +4,7 @@
 import type { Configuration } from "../core/configuration.ts";
 import type { MemberId } from "../core/entry.ts";
 import type { Role } from "../core/state.ts";
+import type { Peers } from "../peers/peers.ts";
 import type { ReplicaLoop } from "./replica_loop.ts";
 import type { MemberSettings } from "./settings.ts";
 
@@ -87,6 +88,7 @@ export function statusOf(
 export function whyNotReady(
   { readyMaxLag, timing, memberId }: MemberSettings,
   loop: ReplicaLoop | null,
+  peers: Peers,
 ): string | null {
   if (loop === null) return "the member does not know its group yet";
   const { replica, diskIsFull } = loop;
@@ -97,6 +99,9 @@ export function whyNotReady(
   if (replica.halted) return "a command needs a newer build";
   if (rejoin !== null) return "the member lost its volume and is catching up";
   if (leader === 0) return "no leader is known";
+  if (!peers.canAddress(leader)) {
+    return `the address of the leader is unknown: add member ${leader} to FELIX_RAFT_PEERS`;
+  }
   if (![...voters, ...learners].some(({ id }) => id === memberId)) return "removed from the group";
   const committed = role === "leader" ? commit : Math.max(commit, leaderCommit);
   if (committed - replica.applied > readyMaxLag) return "the member lags behind";
@@ -105,9 +110,13 @@ export function whyNotReady(
 }
 
 /** Whether the group has a live leader whose writes this member does not keep up with. */
-export function isBehindLeader(settings: MemberSettings, loop: ReplicaLoop | null): boolean {
+export function isBehindLeader(
+  settings: MemberSettings,
+  loop: ReplicaLoop | null,
+  peers: Peers,
+): boolean {
   return loop !== null && hearsLeader(settings.timing, loop) &&
-    whyNotReady(settings, loop) !== null;
+    whyNotReady(settings, loop, peers) !== null;
 }
 
 function hearsLeader({ electionMaxMs }: MemberSettings["timing"], loop: ReplicaLoop): boolean {

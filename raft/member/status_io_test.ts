@@ -4,15 +4,15 @@ import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { TestGroup } from "./testing/member_fixture.ts";
 
-/** Stops a formed group and restarts member 1, to which the test then speaks as leader 2. */
-async function restartAlone(group: TestGroup) {
+/** Stops a formed group and restarts member 1, to which the test then speaks as `leader`. */
+async function restartAlone(group: TestGroup, leader = 2) {
   const members = await group.startAll();
   await poll(() => members.every(({ notReady }) => notReady === null), { what: "readiness" });
   await Promise.all(group.all.map(({ id }) => group.stop(id)));
   const timing = { heartbeatMs: 100, electionMinMs: 20_000, electionMaxMs: 40_000 };
   const member = await group.start(1, { timing });
   const term = member.status.term + 1;
-  const envelope = { from: 2, to: 1, term };
+  const envelope = { from: leader, to: 1, term };
   const chunk = { index: 100, indexTerm: term, totalBytes: 2, offset: 0, data: new Uint8Array(1) };
   const heartbeat = { prevIndex: 0, prevTerm: 0, entries: [], commit: chunk.index, round: 1 };
   const loop = member.loop!;
@@ -54,4 +54,12 @@ Deno.test("raft member: not ready while the group commits without its disk", asy
   assertEquals(member.notReady, null);
   replica.tick(performance.now() + 100_000);
   assertEquals(member.notReady, "the disk does not respond");
+});
+
+Deno.test("raft member: not ready while it cannot answer its leader", async () => {
+  await using group = await TestGroup.of(3);
+  const { member, sendHeartbeat } = await restartAlone(group, 4);
+  sendHeartbeat();
+  const reason = "the address of the leader is unknown: add member 4 to FELIX_RAFT_PEERS";
+  assertEquals([member.notReady, member.isBehind], [reason, true]);
 });

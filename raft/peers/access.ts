@@ -2,7 +2,7 @@
 // each rejection has a defined status and is counted.
 
 import { timingSafeEqual } from "node:crypto";
-import { isMemberId } from "../core/configuration.ts";
+import { isAddress, isMemberId } from "../core/configuration.ts";
 import type { MemberId } from "../core/entry.ts";
 
 /** Headers that identify the sender of a request to a peer listener. */
@@ -13,6 +13,7 @@ export const PeerHeader = {
   from: "x-felix-raft-from",
   to: "x-felix-raft-to",
   genesis: "x-felix-raft-genesis",
+  address: "x-felix-raft-address",
 } as const;
 
 const PEER_PROTOCOL = "1";
@@ -70,6 +71,11 @@ export function refuse(
   const theirs = headers[PeerHeader.genesis];
   const differs = theirs !== undefined && genesis !== null && theirs !== genesis;
   return differs ? { status: 403, reason: "genesis" } : null;
+}
+
+/** Whether `value` is an address that a header can carry. */
+export function isHeaderAddress(value: unknown): value is string {
+  return isAddress(value) && /^[!-~]{1,300}$/.test(value);
 }
 
 function isSender(from: string | string[] | undefined): boolean {

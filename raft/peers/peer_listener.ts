@@ -8,7 +8,7 @@ import https from "node:https";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { MemberId } from "../core/entry.ts";
-import { PeerHeader, refuse } from "./access.ts";
+import { isHeaderAddress, PeerHeader, refuse } from "./access.ts";
 import type { AccessReason, Headers, PeerIdentity } from "./access.ts";
 import { ByteWriter } from "./byte_writer.ts";
 import { FrameKind, MAX_FRAME_BYTES, RaftFrameReader } from "./frames.ts";
@@ -179,6 +179,8 @@ export class PeerListener {
     );
     socket.setNoDelay(true);
     const from = Number(headers[PeerHeader.from]);
+    const given = headers[PeerHeader.address];
+    const address = isHeaderAddress(given) ? given : null;
     const frames = new RaftFrameReader();
     const writer = new ByteWriter();
     let askedMs = performance.now();
@@ -188,7 +190,7 @@ export class PeerListener {
         for (const frame of frames.push(piece)) {
           isPartial = false;
           if (frame.kind === FrameKind.request) askedMs = performance.now();
-          this.#take(frame, from, socket, writer);
+          this.#take(frame, from, address, socket, writer);
         }
         if (isPartial) this.#options.handler.arriving?.(from);
         if (performance.now() - askedMs < NOTE_MS || socket.writableLength > 0) return;
@@ -204,12 +206,20 @@ export class PeerListener {
     socket.on("data", receive);
   }
 
-  #take({ kind, payload }: Frame, from: MemberId, socket: Socket, writer: ByteWriter): void {
+  #take(
+    { kind, payload }: Frame,
+    from: MemberId,
+    address: string | null,
+    socket: Socket,
+    writer: ByteWriter,
+  ): void {
     const { handler, identity } = this.#options;
     if (kind === FrameKind.message) {
       const message = decodeMessage(payload);
       // Drop messages whose sender or recipient does not match the connection's.
-      if (message.from === from && message.to === identity.memberId) handler.message(message);
+      if (message.from === from && message.to === identity.memberId) {
+        handler.message(message, address);
+      }
       return;
     }
     const { id, route, body } = decodeRequest(payload);

@@ -3,7 +3,7 @@
 
 import type { MemberId } from "../core/entry.ts";
 import type { Message } from "../core/messages.ts";
-import { peerHeaders } from "./access.ts";
+import { isHeaderAddress, PeerHeader, peerHeaders } from "./access.ts";
 import type { PeerIdentity } from "./access.ts";
 import { PeerLink } from "./peer_link.ts";
 import type { PeerTls } from "./peer_link.ts";
@@ -44,6 +44,11 @@ export class Peers {
     return this.#linkTo(to)?.request(route, body, timeoutMs) ?? Promise.resolve(null);
   }
 
+  /** Whether this member has an address to which it can send messages for `id`. */
+  canAddress(id: MemberId): boolean {
+    return this.#links.has(id) || this.#options.addressOf(id) !== null;
+  }
+
   /** Ends every link; from then on nothing is sent. */
   close(): void {
     this.#closed = true;
@@ -53,15 +58,24 @@ export class Peers {
 
   #linkTo(id: MemberId): PeerLink | null {
     if (this.#closed) return null;
-    const { identity, tls, addressOf, lost } = this.#options;
+    const { tls, addressOf, lost } = this.#options;
     const address = addressOf(id);
     const known = this.#links.get(id);
     if (known !== undefined && (address === null || known.address === address)) return known.link;
     known?.link.close();
     if (address === null) return null;
-    const headers = () => peerHeaders(identity, id);
+    const headers = () => this.#headersFor(id);
     const link = new PeerLink({ address, headers, tls, lost: () => lost(id) });
     this.#links.set(id, { address, link });
     return link;
+  }
+
+  /** The headers name this member's address, for a peer whose log does not have it yet. */
+  #headersFor(id: MemberId): Record<string, string> {
+    const { identity, addressOf } = this.#options;
+    const headers = peerHeaders(identity, id);
+    const own = addressOf(identity.memberId);
+    if (isHeaderAddress(own)) headers[PeerHeader.address] = own;
+    return headers;
   }
 }

@@ -22,7 +22,8 @@ export interface PeerAnswer {
 
 /** Handles incoming messages and requests. */
 export interface PeerHandler {
-  message(message: Message): void;
+  /** Handles a message; `address` is what its sender gave as its own, or `null`. */
+  message(message: Message, address: string | null): void;
   /** Called when bytes from a member arrive that do not complete a frame. */
   arriving?(from: MemberId): void;
   /** Handles a request; `from` is 0 if an operator sent it. */

@@ -19,11 +19,11 @@ export interface TestMember {
 
 /** A Raft group in one process, for tests. */
 export class TestGroup implements AsyncDisposable {
-  readonly #members: readonly Member[];
+  readonly members: readonly Member[];
   readonly all: readonly TestMember[];
 
   private constructor(members: readonly Member[], readonly settings: Partial<MemberSettings>) {
-    this.#members = members;
+    this.members = members;
     this.all = members.map(({ id }) => ({
       id,
       disk: new SimulatedDisk(),
@@ -43,14 +43,14 @@ export class TestGroup implements AsyncDisposable {
   /** Starts a member; `settings` apply to it only. */
   async start(id: number, settings: Partial<MemberSettings> = {}): Promise<RaftMember> {
     const member = this.all[id - 1]!;
-    const port = Number(this.#members[id - 1]!.address.split(":")[1]);
+    const port = Number(this.members[id - 1]!.address.split(":")[1]);
     member.machine = new KeyValueMachine();
     member.running = await RaftMember.start({
       settings: {
         memberId: id,
         clusterId: "test",
         directory: "/raft",
-        members: this.#members,
+        members: this.members,
         hostname: "127.0.0.1",
         port,
         token: "a token for the members of a test",

@@ -19,6 +19,8 @@ export class Receiver {
   /** Reads that completed no frame. */
   parts = 0;
   readonly messages: Message[] = [];
+  /** The address that came with each message. */
+  readonly addresses: (string | null)[] = [];
   readonly refusals: string[] = [];
   /** The request handler; echoes the body unless replaced. */
   answer: (route: string, body: Uint8Array, from: number) => Promise<PeerAnswer> = (_route, body) =>
@@ -32,8 +34,9 @@ export class Receiver {
     more: Pick<PeerListenerOptions, "proofMs"> = {},
   ): Promise<PeerListener> {
     const handler = {
-      message: (message: Message) => {
+      message: (message: Message, address: string | null) => {
         this.messages.push(message);
+        this.addresses.push(address);
         this.hear(message);
       },
       arriving: () => void this.parts++,

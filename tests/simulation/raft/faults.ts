@@ -3,6 +3,7 @@
 
 import type { MemberId, MembershipChange } from "@felix/raft";
 import type { Fault } from "./profile.ts";
+import { memberOf } from "./simulated_member.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 import type { World } from "./world.ts";
 
@@ -99,7 +100,7 @@ async function membership(world: World): Promise<void> {
     const id: MemberId = 1 + random.below(7);
     if (!members.has(id)) await world.newcomer(id).start();
     changes.push(random.pick<MembershipChange>([
-      { kind: "add_learner", member: { id, address: `m${id}` } },
+      { kind: "add_learner", member: memberOf(id) },
       { kind: "promote", id },
       { kind: "promote", id },
       { kind: "demote", id },

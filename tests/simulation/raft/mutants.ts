@@ -218,4 +218,11 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "disk",
     seed: 2,
   },
+  {
+    name: "a member learns no address from a leader or candidate",
+    file: "peers/address_book.ts",
+    from: "this.#learned.set(from, address);",
+    to: "from; address;",
+    profile: "repairs",
+  },
 ];

@@ -77,6 +77,14 @@ export const PROFILES: readonly Profile[] = [
   { ...ROUGH, name: "disk", faults: ["slow_disk", "hung_disk", "crash"], journals: true },
   { ...ROUGH, name: "freeze", faults: ["freeze", "transfer"] },
   { ...ROUGH, name: "membership", faults: ["membership", "crash", "partition"], pauseMs: 1000 },
+  {
+    ...ROUGH,
+    name: "repairs",
+    faults: ["membership", "membership", "membership", "transfer", "crash", "slow_disk"],
+    pauseMs: 400,
+    restartMs: 10_000,
+    journals: true,
+  },
   { ...ROUGH, name: "wipe", faults: ["wipe", "crash", "freeze"] },
   {
     ...ROUGH,

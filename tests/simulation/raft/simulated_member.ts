@@ -1,8 +1,11 @@
 // One Raft member as a simulated process. It starts from its volume, writes with a delay, can crash
-// during a write, and can freeze and then receive its backlog at once.
+// during a write, and can freeze and then receive its backlog at once. It reaches only the peers
+// whose address it knows.
 
 import { Replica } from "@felix/raft";
-import type { JournalRecord, MemberId, Message, Outcome, Snapshot, Write } from "@felix/raft";
+import type { JournalRecord, Member, MemberId, Message } from "@felix/raft";
+import type { Outcome, Snapshot, Write } from "@felix/raft";
+import { AddressBook } from "@felix/raft/internal";
 import type { EventQueue } from "../event_queue.ts";
 import { JournalOnDisk } from "./journal_on_disk.ts";
 import type { Profile } from "./profile.ts";
@@ -14,6 +17,11 @@ import type { Witness } from "./witness.ts";
 const TICK_MS = 25;
 /** Message size limits, small so that a snapshot needs several messages. */
 const LIMITS = { bytes: 1000, pieceBytes: 100 };
+
+/** A member with the address at which it listens. */
+export function memberOf(id: MemberId): Member {
+  return { id, address: `m${id}` };
+}
 
 /** The simulation services that a member uses. */
 export interface Surroundings {
@@ -33,6 +41,8 @@ export class SimulatedMember {
   replica: Replica | null = null;
   volume: Volume;
   machine: RegisterMachine;
+  /** Minimum duration of an fsync in milliseconds. */
+  fastestSyncMs = 0.05;
   /** Maximum duration of an fsync in milliseconds. */
   slowestSyncMs = 5;
   /** No write completes before this time. */
@@ -45,6 +55,9 @@ export class SimulatedMember {
   /** Offset of the member's wall clock from true time. */
   readonly #wallSkewMs: number;
   #replaced = 0;
+  #addresses = new AddressBook([]);
+  /** The peers to which this process has a link, which outlasts their membership. */
+  readonly #links = new Set<MemberId>();
   /** The real journal, in profiles that run it. */
   readonly #journal: JournalOnDisk | null;
   /** Initial records of a new journal; `null` once the journal has been created. */
@@ -54,6 +67,8 @@ export class SimulatedMember {
     readonly id: MemberId,
     /** Initial contents of the member's volume. */
     records: readonly JournalRecord[],
+    /** The members in its settings, which never change. */
+    readonly listed: readonly Member[],
     readonly world: Surroundings,
   ) {
     this.#founding = records;
@@ -85,6 +100,8 @@ export class SimulatedMember {
     }
     const { random, profile } = this.world;
     this.machine = this.#newMachine();
+    this.#addresses = new AddressBook(this.listed);
+    this.#links.clear();
     this.replica = new Replica({
       id: this.id,
       timing: profile.timing,
@@ -152,12 +169,26 @@ export class SimulatedMember {
     else this.#backlog.push(step);
   }
 
+  /** Handles a message, whose connection names the sender's address. */
+  receive(message: Message): void {
+    this.feed((replica, nowMs) => {
+      this.#addresses.learn(message, memberOf(message.from).address);
+      replica.receive(message, nowMs);
+    });
+  }
+
+  #send(replica: Replica, message: Message): void {
+    const { configuration } = replica.core.state.log;
+    if (this.#addresses.addressOf(message.to, configuration) !== null) this.#links.add(message.to);
+    if (this.#links.has(message.to)) this.world.send(message);
+  }
+
   #take(replica: Replica): void {
     const { queue, random, witness } = this.world;
     const { write, messages, outcomes, snapshot, more } = replica.take();
     witness.observe(this);
     if (write !== null) this.#write(write);
-    for (const message of messages) this.world.send(message);
+    for (const message of messages) this.#send(replica, message);
     for (const outcome of outcomes) this.world.resolve(this, outcome);
     if (snapshot !== null) this.#store(snapshot);
     if (more) queue.after(random.between(0, 1), () => this.feed(() => {}));
@@ -166,7 +197,7 @@ export class SimulatedMember {
   #store(snapshot: Snapshot): void {
     const { queue, random, healed } = this.world;
     const { replica } = this;
-    queue.after(random.between(0.05, this.slowestSyncMs), async () => {
+    queue.after(random.between(this.fastestSyncMs, this.slowestSyncMs), async () => {
       if (this.replica !== replica) return;
       const stored = healed || !random.chance(0.05);
       if (stored) await this.#journal?.store(snapshot);
@@ -178,7 +209,7 @@ export class SimulatedMember {
     const { queue, random } = this.world;
     this.#writing = write;
     const hungMs = Math.max(0, this.hungUntilMs - queue.now);
-    queue.after(hungMs + random.between(0.05, this.slowestSyncMs), async () => {
+    queue.after(hungMs + random.between(this.fastestSyncMs, this.slowestSyncMs), async () => {
       if (this.#writing !== write) return;
       this.#writing = null;
       if (this.#journal !== null) await this.#journal.write(write.records);

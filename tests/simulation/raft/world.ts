@@ -2,7 +2,7 @@
 // and the group must then recover. Deterministic for a seed.
 
 import { encodeConfiguration, EntryKind } from "@felix/raft";
-import type { JournalRecord, MemberId, Message, Outcome } from "@felix/raft";
+import type { JournalRecord, Member, MemberId, Message, Outcome } from "@felix/raft";
 import { Client } from "./client.ts";
 import { EventQueue } from "../event_queue.ts";
 import { Network } from "./network.ts";
@@ -10,7 +10,7 @@ import type { Profile } from "./profile.ts";
 import { PROFILES } from "./profile.ts";
 import { Random } from "../random.ts";
 import type { Report } from "../report.ts";
-import { SimulatedMember } from "./simulated_member.ts";
+import { memberOf, SimulatedMember } from "./simulated_member.ts";
 import type { Surroundings } from "./simulated_member.ts";
 import { Violation, Witness } from "./witness.ts";
 
@@ -39,13 +39,13 @@ export class World implements Surroundings {
       this.queue,
       this.random,
       this.profile,
-      (message) => this.#deliver(message),
+      (message) => this.members.get(message.to)!.receive(message),
       (from, to) => this.members.get(from)!.feed((replica) => replica.unreachable(to)),
     );
     const size = this.random.chance(0.5) ? 3 : 5;
-    const voters = Array.from({ length: size }, (_, at) => ({ id: at + 1, address: `m${at + 1}` }));
+    const voters = Array.from({ length: size }, (_, at) => memberOf(at + 1));
     const membership = encodeConfiguration({ voters, learners: [] });
-    for (const { id } of voters) this.#found(id, membership);
+    for (const { id } of voters) this.#found(id, voters, membership);
     const nextNumber = () => ++this.#number;
     this.#clients = Array.from(
       { length: CLIENTS },
@@ -80,9 +80,11 @@ export class World implements Surroundings {
     return this.queue.now;
   }
 
-  /** Creates a member with an empty volume, not yet in the group. */
+  /** Creates a member with an empty volume, not yet in the group. It lists all earlier members. */
   newcomer(id: MemberId): SimulatedMember {
-    const member = new SimulatedMember(id, [{ kind: "vote_withheld", withheld: true }], this);
+    const listed = [...this.members.keys(), id].map(memberOf);
+    const records: JournalRecord[] = [{ kind: "vote_withheld", withheld: true }];
+    const member = new SimulatedMember(id, records, listed, this);
     this.members.set(id, member);
     return member;
   }
@@ -106,24 +108,21 @@ export class World implements Surroundings {
   }
 
   /** Creates a founding member. All founding members start with the same first entry. */
-  #found(id: MemberId, data: Uint8Array): void {
+  #found(id: MemberId, voters: readonly Member[], data: Uint8Array): void {
     const entry = { index: 1, term: 1, kind: EntryKind.configuration, data };
     const records: JournalRecord[] = [
       { kind: "hard_state", term: 1, vote: 0 },
       { kind: "entry", entry },
       { kind: "commit_hint", index: 1 },
     ];
-    this.members.set(id, new SimulatedMember(id, records, this));
-  }
-
-  #deliver(message: Message): void {
-    this.members.get(message.to)!.feed((replica, nowMs) => replica.receive(message, nowMs));
+    this.members.set(id, new SimulatedMember(id, records, voters, this));
   }
 
   async #mend(): Promise<void> {
     this.network.heal();
     this.network.healed = true;
     for (const member of this.members.values()) {
+      member.fastestSyncMs = 0.05;
       member.slowestSyncMs = 5;
       if (!member.running) await member.start();
     }
