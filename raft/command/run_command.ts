@@ -28,7 +28,7 @@ const RAFT_USAGE = `usage: felix raft COMMAND
   status                     show each member's role, term and log position
   members                    list the members
   add ID=HOST:PORT           add a member as a learner (non-voting)
-  promote ID                 make a learner that has caught up a voter
+  promote ID                 make a learner a voter; waits up to 10 s for it to catch up
   demote ID                  make a voter a learner
   remove ID [--force]        remove a member
   transfer [ID]              transfer leadership to another member
@@ -37,6 +37,9 @@ const RAFT_USAGE = `usage: felix raft COMMAND
 The group is found through FELIX_RAFT_PEERS, FELIX_RAFT_CLUSTER_ID and FELIX_RAFT_PEER_TOKEN;
 import needs FELIX_RAFT_NODE_ID and FELIX_RAFT_DATA_DIR as well.
 `;
+
+/** How often a promotion is requested. Each time, the leader waits up to 2 s for the learner. */
+const PROMOTION_ATTEMPTS = 5;
 
 /** A group's credentials and member addresses. */
 interface Group extends GroupAccess {
@@ -149,7 +152,12 @@ async function members(host: RaftCommandHost, group: Group): Promise<number> {
 }
 
 /** Sends the request to each member in turn until it reaches the leader. */
-async function change(host: RaftCommandHost, route: string, wanted: unknown): Promise<number> {
+async function change(
+  host: RaftCommandHost,
+  route: string,
+  wanted: unknown,
+  attempt = 1,
+): Promise<number> {
   const group = groupOf(host);
   const body = new TextEncoder().encode(JSON.stringify(wanted));
   for (const address of group.addresses) {
@@ -157,6 +165,9 @@ async function change(host: RaftCommandHost, route: string, wanted: unknown): Pr
     if (answer === null) continue;
     const { result, error } = JSON.parse(new TextDecoder().decode(answer.body));
     if (error === "not_leader") continue;
+    if (error === "not_caught_up" && attempt < PROMOTION_ATTEMPTS) {
+      return await change(host, route, wanted, attempt + 1);
+    }
     if (answer.status !== 200) {
       host.err(`felix: refused: ${visible(String(error))}\n`);
       return 1;

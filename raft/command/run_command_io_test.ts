@@ -1,4 +1,5 @@
-// A member's response cannot inject rows or terminal escapes into the output of `felix raft`.
+// `felix raft` against a fake member: a response cannot inject rows or terminal escapes into the
+// output, and a promotion is retried.
 
 import { assertEquals } from "@std/assert";
 import { raftCommand } from "../../tests/support/clusters/raft_command.ts";
@@ -7,9 +8,13 @@ const FORGED = "x\n127.0.0.1:1  member 9\x1b[2J";
 const SHOWN = "x\\n127.0.0.1:1  member 9\\x1b[2J";
 
 /** Runs `felix raft VERB` against a member that answers `body` with `status`. */
-async function against(status: number, body: unknown, ...args: string[]) {
+function against(status: number, body: unknown, ...args: string[]) {
+  return answeredBy(() => Response.json(body, { status }), args);
+}
+
+async function answeredBy(answer: () => Response, args: string[]) {
   const options = { hostname: "127.0.0.1", port: 0, onListen: () => {} };
-  await using server = Deno.serve(options, () => Response.json(body, { status }));
+  await using server = Deno.serve(options, answer);
   const address = `127.0.0.1:${server.addr.port}`;
   const environment = {
     FELIX_RAFT_PEERS: `1=${address}`,
@@ -30,4 +35,13 @@ Deno.test("felix raft escapes control characters in a member's response", async 
   assertEquals(await against(200, group, "members"), `1  ${SHOWN}  votes\n`);
   const refused = await against(400, { error: FORGED }, "promote", "2");
   assertEquals(refused, `felix: refused: ${SHOWN}\n`);
+});
+
+Deno.test("felix raft promote asks again while the learner has not caught up", async () => {
+  const refusal = { error: "not_caught_up" };
+  let asked = 0;
+  const third = () =>
+    ++asked < 3 ? Response.json(refusal, { status: 409 }) : Response.json({ result: 7 });
+  assertEquals(await answeredBy(third, ["promote", "2"]), "entry 7\n");
+  assertEquals(await against(409, refusal, "promote", "2"), "felix: refused: not_caught_up\n");
 });

@@ -7,6 +7,7 @@ import type { Entry } from "./entry.ts";
 import { IncomingSnapshot } from "./incoming_snapshot.ts";
 import type { AppendRequest, Message, SnapshotRequest } from "./messages.ts";
 import { appendEntry } from "./proposing.ts";
+import { reportedLevel } from "./rejoin.ts";
 import { awaitLeader, follow } from "./roles.ts";
 import { acknowledge, send } from "./state.ts";
 import type { MemberState } from "./state.ts";
@@ -39,7 +40,8 @@ export function onArriving(state: MemberState, from: number): void {
 /** Appends the entries, or rejects them with a hint of where the leader should retry. */
 export function onAppendRequest(state: MemberState, request: Message & AppendRequest): void {
   hearLeader(state, request.from);
-  const { log, journalId, level } = state;
+  const { log, journalId } = state;
+  const level = reportedLevel(state);
   const { from, prevIndex, prevTerm, entries, commit, round } = request;
   state.leaderCommit = commit;
   const known = log.termAt(prevIndex);

@@ -38,7 +38,7 @@ export type ChangeRefusal =
   | "already_member"
   /** The application has banned this member id; `force` overrides. */
   | "removed_member"
-  /** The learner lags by more than one batch. */
+  /** The learner lags by more than one batch, or may not vote yet. Retry. */
   | "not_caught_up"
   /** No voter would remain. */
   | "last_voter"
@@ -103,10 +103,13 @@ function sorted(members: readonly Member[]): Member[] {
   return [...members].sort((a, b) => a.id - b.id);
 }
 
-/** Whether a learner lags by at most one batch, which takes far less than an election timeout. */
+/**
+ * Whether a learner may vote, and lags by at most one batch, which takes far less than an election
+ * timeout. A voter whose vote is withheld needs a leader to regain it, yet may be needed to elect one.
+ */
 function hasCaughtUp({ log, leadership, limits }: MemberState, id: MemberId): boolean {
   const peer = leadership!.peers.get(id);
-  return peer?.state === "replicate" && log.last - peer.match <= limits.entries;
+  return peer?.state === "replicate" && peer.mayVote && log.last - peer.match <= limits.entries;
 }
 
 /** Whether a majority of the voters in the membership `next` has responded recently. */

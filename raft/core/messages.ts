@@ -46,7 +46,7 @@ export interface AppendResponse {
   readonly conflictIndex: number;
   readonly round: number;
   readonly journalId: string;
-  /** The highest compatibility level that the sender supports. */
+  /** The highest compatibility level that the sender supports; 0 while its vote is withheld. */
   readonly level: number;
 }
 

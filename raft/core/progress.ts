@@ -40,6 +40,8 @@ export class Progress {
   journalId = "";
   /** The highest compatibility level that the follower supports; 1 until it reports one. */
   level = 1;
+  /** Whether an acknowledgement has shown that the follower's vote is durably not withheld. */
+  mayVote = false;
 
   constructor(
     /** The next entry to send. */
@@ -128,6 +130,7 @@ export class Progress {
   /** Discards the follower's acknowledgements and probes from `next`. */
   forget(next: number): void {
     this.match = 0;
+    this.mayVote = false;
     this.probe(next);
   }
 }

@@ -17,7 +17,8 @@ import type { Write } from "./outbox.ts";
 import { propose } from "./proposing.ts";
 import type { ProposalRefusal } from "./proposing.ts";
 import { expireReads, onReadRequest, onReadResponse, read, settleReads } from "./reading.ts";
-import { askForTarget, beginRejoin, mustBeQuiet, onTarget, settleRejoin } from "./rejoin.ts";
+import { askForTarget, beginRejoin, mustBeQuiet, onTarget } from "./rejoin.ts";
+import { reportedLevel, settleRejoin } from "./rejoin.ts";
 import { beginRound, feed, MESSAGE_LIMITS } from "./replicating.ts";
 import { onAppendResponse, onSnapshotResponse, onUnreachable } from "./replicating.ts";
 import { adoptTerm, awaitLeader, checkQuorum, follow, hearsLeader } from "./roles.ts";
@@ -281,7 +282,7 @@ export class RaftCore {
   /** Rejects a request from an older term, so that its sender learns the current term. */
   #answerOld({ kind, from }: Message): void {
     const state = this.#state;
-    const { log, journalId, level } = state;
+    const { log, journalId } = state;
     if (kind === "vote_request") {
       send(state, from, { kind: "vote_response", pre: false, granted: false });
     } else if (kind === "append_request" || kind === "snapshot_request") {
@@ -294,7 +295,7 @@ export class RaftCore {
         conflictIndex: log.last + 1,
         round: 0,
         journalId,
-        level,
+        level: reportedLevel(state),
       });
     }
   }

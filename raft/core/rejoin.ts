@@ -18,6 +18,14 @@ export function mustBeQuiet({ rejoin, nowMs }: MemberState): boolean {
   return rejoin !== null && nowMs < rejoin.quietUntilMs;
 }
 
+/**
+ * The level for an append response: 0 while the vote is withheld. An acknowledgement waits for every
+ * saved record, so one with a higher level shows that the member may vote even after a crash.
+ */
+export function reportedLevel({ rejoin, level }: MemberState): number {
+  return rejoin === null ? level : 0;
+}
+
 /** Asks the leader for its last index, periodically because the leader may change. */
 export function askForTarget(state: MemberState): void {
   const { rejoin, leader, journalId, nowMs, timing } = state;

@@ -109,9 +109,10 @@ function heard(state: MemberState, from: MemberId, journalId: string): Progress 
 export function onAppendResponse(state: MemberState, response: Message & AppendResponse): void {
   const progress = heard(state, response.from, response.journalId);
   if (progress === null) return;
-  progress.level = response.level;
+  progress.level = Math.max(1, response.level);
   progress.round = Math.max(progress.round, response.round);
   if (response.ok) {
+    if (response.level > 0) progress.mayVote = true;
     progress.agreedRound = Math.max(progress.agreedRound, response.round);
     progress.matches(response.matchIndex);
   } else if (progress.hasForgotten(response)) progress.forget(divergencePoint(state, response));

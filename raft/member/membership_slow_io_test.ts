@@ -1,6 +1,8 @@
 // Members that join a running group, over real connections (spec/raft.md §5.8, §5.9).
 
+import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
+import { answerRequest } from "./routes.ts";
 import { TestGroup } from "./testing/member_fixture.ts";
 
 Deno.test("raft member: one that missed an addition follows the new member", async () => {
@@ -24,4 +26,21 @@ Deno.test("raft member: one that missed an addition follows the new member", asy
   await poll(() => returned.status.voters.length === 4 && returned.notReady === null, {
     what: "the returning member's readiness",
   });
+});
+
+Deno.test("raft member: a promotion waits for its learner, but not for ever", async () => {
+  await using group = await TestGroup.of(2);
+  const leader = await group.start(1, { members: group.members.slice(0, 1) });
+  const addition = { kind: "add_learner", member: group.members[1]! } as const;
+  await poll(() => typeof leader.changeMembership(addition) === "number", { what: "the addition" });
+  const promotion = new TextEncoder().encode(JSON.stringify({ kind: "promote", id: 2 }));
+  await poll(() => leader.status.commit === leader.status.lastIndex, { what: "its commit" });
+  const refusal = await answerRequest(leader, "membership", promotion);
+  assertEquals(JSON.parse(new TextDecoder().decode(refusal.body)), { error: "not_caught_up" });
+
+  const outcomes = ["not_caught_up", "not_caught_up", 7] as const;
+  let asked = 0;
+  leader.changeMembership = () => outcomes[asked++]!;
+  const answer = await answerRequest(leader, "membership", promotion);
+  assertEquals(JSON.parse(new TextDecoder().decode(answer.body)), { result: 7 });
 });

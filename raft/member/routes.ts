@@ -9,9 +9,14 @@ import type { TransferRefusal } from "../core/transfer.ts";
 import { jsonAnswer } from "../peers/requests.ts";
 import type { PeerAnswer } from "../peers/requests.ts";
 import { RaftError } from "../raft_error.ts";
+import { pause } from "./deadline.ts";
 import { encodeResult } from "./proposal_result.ts";
 import type { ProposalResult } from "./proposal_result.ts";
 import type { MemberStatus } from "./status.ts";
+
+/** A promotion waits for its learner in this many pauses, 2 s in all. */
+const CATCH_UP_PAUSES = 40;
+const CATCH_UP_PAUSE_MS = 50;
 
 /** The part of a member that the routes use. */
 export interface AskedMember {
@@ -71,7 +76,10 @@ async function answer(
       return await propose(member, body);
     case "membership": {
       const { force, ...change } = objectIn(body);
-      return refusable(member, member.changeMembership(checkedChange(change), force === true));
+      return refusable(
+        member,
+        await changeMembership(member, checkedChange(change), force === true),
+      );
     }
     case "transfer": {
       const { to } = objectIn(body);
@@ -79,6 +87,19 @@ async function answer(
     }
     default:
       return jsonAnswer(404, { error: "not_found" });
+  }
+}
+
+/** Starts a change. A promotion waits briefly, because a new learner is usually about to catch up. */
+async function changeMembership(
+  member: AskedMember,
+  change: MembershipChange,
+  force: boolean,
+): Promise<number | ChangeRefusal> {
+  for (let pauses = 0;; pauses++) {
+    const outcome = member.changeMembership(change, force);
+    if (outcome !== "not_caught_up" || pauses === CATCH_UP_PAUSES) return outcome;
+    await pause(CATCH_UP_PAUSE_MS);
   }
 }
 

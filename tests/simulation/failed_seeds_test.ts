@@ -16,7 +16,6 @@ const FAILED_SEEDS: Readonly<Record<string, FailedSeed>> = {
     profile: "membership",
     seed: 93,
     seconds: 60,
-    known: /there is no leader at the end/,
   },
 };
 

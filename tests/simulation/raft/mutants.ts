@@ -224,5 +224,13 @@ export const MUTANTS: readonly Mutant[] = [
     from: "this.#learned.set(from, address);",
     to: "from; address;",
     profile: "repairs",
+    seed: 10,
+  },
+  {
+    name: "a learner is promoted while its vote is withheld",
+    file: "core/membership.ts",
+    from: " && peer.mayVote",
+    to: "",
+    profile: null,
   },
 ];
