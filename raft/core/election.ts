@@ -34,6 +34,18 @@ export function stand(state: MemberState, transfer: boolean): void {
   countVotes(state);
 }
 
+/**
+ * Times an election from the fsync of this member's vote, because that vote or the requests for
+ * votes leave only now. No request has left before, so a vote still counts for at most one election
+ * timeout after it was asked for, on which the quiet period of a rejoining member relies.
+ */
+export function onVoteDurable(state: MemberState): void {
+  if (state.vote === 0) return;
+  awaitLeader(state);
+  if (state.role !== "candidate" || state.candidacy === null) return;
+  state.candidacy = { ...state.candidacy, untilMs: state.electionDueMs };
+}
+
 function askForVotes(state: MemberState, term: number, pre: boolean, transfer: boolean): void {
   const { index, term: lastTerm } = state.log.end;
   for (const { id } of state.log.configuration.voters) {

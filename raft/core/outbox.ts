@@ -28,6 +28,11 @@ export class Outbox {
     return this.#taken > this.#durable;
   }
 
+  /** Whether the newest term and vote are not fsynced yet, so that every new message is held. */
+  get isHolding(): boolean {
+    return this.#hardState > this.#durable;
+  }
+
   /** Adds a record to the next write. */
   save(record: JournalRecord): void {
     if (record.kind === "hard_state") {

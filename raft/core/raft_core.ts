@@ -4,7 +4,7 @@
 
 import type { Configuration } from "./configuration.ts";
 import { advanceCommit } from "./commitment.ts";
-import { electionTimeout, onVoteRequest, onVoteResponse } from "./election.ts";
+import { electionTimeout, onVoteDurable, onVoteRequest, onVoteResponse } from "./election.ts";
 import type { Entry, MemberId } from "./entry.ts";
 import { onAppendRequest, onArriving, onSnapshotRequest } from "./following.ts";
 import type { Restored, Snapshot } from "./journal_record.ts";
@@ -150,7 +150,9 @@ export class RaftCore {
     this.#watchDisk();
     if (state.leadership !== null) {
       if (nowMs >= state.leadership.heartbeatDueMs) beginRound(state);
-    } else if (nowMs >= state.electionDueMs) electionTimeout(state);
+    } else if (nowMs >= state.electionDueMs && !state.outbox.isHolding) {
+      electionTimeout(state);
+    }
     expireReads(state);
     askForTarget(state);
   }
@@ -260,7 +262,9 @@ export class RaftCore {
   persisted(sequence: number, nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);
+    const wasHolding = state.outbox.isHolding;
     state.outbox.persisted(sequence);
+    if (wasHolding && !state.outbox.isHolding) onVoteDurable(state);
     state.log.endWrite();
     this.#overtakenMs = null;
   }

@@ -32,6 +32,7 @@ import { ReplicaLoop } from "./replica_loop.ts";
 import { answerRequest } from "./routes.ts";
 import { nextAdmissionStep } from "./self_admission.ts";
 import type { MemberOptions } from "./settings.ts";
+import { SlowVotes } from "./slow_votes.ts";
 import { isBehindLeader, statusOf, whyNotReady } from "./status.ts";
 import type { MemberStatus } from "./status.ts";
 
@@ -295,7 +296,7 @@ export class RaftMember {
 
   /** Starts the replica from the journal's recovered state. */
   #run(restored: Restored): void {
-    const { settings, machine, failed } = this.#options;
+    const { settings, machine, tell, failed } = this.#options;
     const { memberId: id, timing, snapshots } = settings;
     const random = Math.random;
     const nowMs = performance.now();
@@ -306,6 +307,7 @@ export class RaftMember {
       replica,
       journal: this.#journal,
       counters: this.#counters,
+      slowVotes: new SlowVotes(timing, tell),
       wallMs: this.#options.wallMs ?? (() => Date.now()),
       send: (messages) => this.#peers.send(messages),
       failed,

@@ -13,6 +13,7 @@ import type { Journal } from "../journal/journal.ts";
 import type { Outcome, Replica } from "../replica.ts";
 import { timed } from "./member_counters.ts";
 import type { MemberCounters } from "./member_counters.ts";
+import type { SlowVotes } from "./slow_votes.ts";
 
 /** Tick interval, in milliseconds. */
 const TICK_MS = 25;
@@ -24,6 +25,7 @@ export interface ReplicaLoopOptions {
   readonly journal: Journal;
   readonly send: (messages: readonly Message[]) => void;
   readonly counters: MemberCounters;
+  readonly slowVotes: SlowVotes;
   /** The time for commands, in milliseconds since the Unix epoch. */
   readonly wallMs: () => number;
   /** Called on a fatal error of the replica or its journal. */
@@ -185,8 +187,10 @@ export class ReplicaLoop {
 
   async #write({ records, sequence }: Write): Promise<void> {
     try {
-      const { journal, counters } = this.#options;
+      const { journal, counters, slowVotes } = this.#options;
+      const startMs = performance.now();
       await timed(counters.syncs, () => journal.write(records));
+      slowVotes.written(records, startMs, performance.now());
       for (const { kind } of records) if (kind === "entry") counters.entriesWritten++;
       this.diskIsFull = false;
       this.#do(() => this.replica.persisted(sequence, performance.now()));

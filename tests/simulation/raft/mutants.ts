@@ -233,4 +233,11 @@ export const MUTANTS: readonly Mutant[] = [
     to: "",
     profile: null,
   },
+  {
+    name: "every fsync extends the time in which votes count",
+    file: "core/raft_core.ts",
+    from: "if (wasHolding && !state.outbox.isHolding) onVoteDurable(state);",
+    to: "wasHolding; onVoteDurable(state);",
+    profile: null,
+  },
 ];

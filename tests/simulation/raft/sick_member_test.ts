@@ -58,3 +58,18 @@ Deno.test("raft simulation: no leader resigns when all disks are equally slow", 
     for (const member of members.values()) member.slowestSyncMs = 900;
   });
 });
+
+Deno.test("raft simulation: members whose fsyncs all take 700 ms elect a leader", async () => {
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const world = new World(seed, PROFILES[0]);
+    for (const member of world.members.values()) {
+      member.fastestSyncMs = 700;
+      member.slowestSyncMs = 700;
+    }
+    world.queue.after(END_MS, () => {
+      assertGreater(world.witness.acknowledged, 0, `seed ${seed}`);
+      assertEquals(world.witness.elections, 1, `seed ${seed}`);
+    });
+    await world.run(60);
+  }
+});
