@@ -1,12 +1,6 @@
 // The signatures of `stream` and `cache`, which a client and a namespace view share. Callers get
-// the handle that fits their options, and wrappers and fakes need only the plain signature:
-//
-// - Both overloads have the same type parameters, or a wrapper's parameters would get no types.
-// - When an implementation is checked, every type parameter is `any`. So any handle fits `Handle`,
-//   and `Erased`, which is `never` in a call, admits the plain options and an older cache handle.
-// - A call that names `Data` without a schema or codec fits neither overload.
-//
-// The reference shows each `@signature` in place of the declaration.
+// the handle that fits their options, and wrappers and fakes need only the plain signature. The
+// reference shows each `@signature` in place of its declaration.
 
 import type { FullCacheHandle, IterableCacheHandle } from "../cache/cache_handle.ts";
 import type { JobCodec, JobSchema, SchemaInput } from "../jobs/queue_types.ts";
@@ -21,6 +15,12 @@ import type { TypedStream } from "./stream_types.ts";
 export type ValueOptions<Data, Input = Data> =
   | { readonly schema: JobSchema<Data> & SchemaInput<Input>; readonly codec?: JobCodec }
   | { readonly schema?: never; readonly codec: JobCodec };
+
+// Why the overloads look like this:
+// - Both overloads have the same type parameters, or a wrapper's parameters would get no types.
+// - When an implementation is checked, every type parameter is `any`. So any handle fits `Handle`,
+//   and `Erased`, which is `never` in a call, admits the plain options and an older cache handle.
+// - A call that names `Data` without a schema or codec fits neither overload.
 
 /** Gives out handles for streams and caches. */
 export interface HandleSource<StreamOptions, CacheOptions> {

@@ -105,7 +105,8 @@ function sorted(members: readonly Member[]): Member[] {
 
 /**
  * Whether a learner may vote, and lags by at most one batch, which takes far less than an election
- * timeout. A voter whose vote is withheld needs a leader to regain it, yet may be needed to elect one.
+ * timeout. A voter whose vote is withheld needs a leader to regain it, and the group may need that
+ * vote to elect a leader.
  */
 function hasCaughtUp({ log, leadership, limits }: MemberState, id: MemberId): boolean {
   const peer = leadership!.peers.get(id);

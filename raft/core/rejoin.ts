@@ -19,8 +19,8 @@ export function mustBeQuiet({ rejoin, nowMs }: MemberState): boolean {
 }
 
 /**
- * The level for an append response: 0 while the vote is withheld. An acknowledgement waits for every
- * saved record, so one with a higher level shows that the member may vote even after a crash.
+ * The level for an append response: 0 while the vote is withheld. An acknowledgement waits for
+ * all saved records, so one with a higher level shows that the member may vote even after a crash.
  */
 export function reportedLevel({ rejoin, level }: MemberState): number {
   return rejoin === null ? level : 0;

@@ -90,7 +90,7 @@ async function answer(
   }
 }
 
-/** Starts a change. A promotion waits briefly, because a new learner is usually about to catch up. */
+/** Starts a change. A promotion waits briefly, because a new learner soon catches up. */
 async function changeMembership(
   member: AskedMember,
   change: MembershipChange,

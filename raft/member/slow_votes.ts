@@ -1,5 +1,5 @@
 // Tells the operator when the disk is too slow for elections (spec/raft.md §4). A vote counts for
-// one election timeout, which must cover the voter's fsync. The timeouts cannot adapt by themselves,
+// one election timeout, which must cover the voter's fsync. The timeouts cannot adapt,
 // because the quiet period of a rejoining member relies on a bound that all members know.
 
 import type { JournalRecord } from "../core/journal_record.ts";

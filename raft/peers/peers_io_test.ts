@@ -50,7 +50,7 @@ Deno.test("a link names its sender's address, if a header can carry it", async (
   assertEquals(receiver.addresses, ["one.test:8444", null]);
 });
 
-Deno.test("an address is passed on only if it is valid and its sender has authenticated", async () => {
+Deno.test("only a valid address from an authenticated sender is passed on", async () => {
   const receiver = new Receiver();
   const listener = await receiver.listen();
   const stranger = new CountingLink(listener.port, {
