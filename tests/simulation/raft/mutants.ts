@@ -17,6 +17,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: `after === "term" ? this.#hardState : unsaved`,
     to: `after === "term" ? 0 : unsaved`,
     profile: "rivals",
+    seed: 12,
   },
   {
     name: "a leader counts itself before its entries are durable",
@@ -224,7 +225,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "this.#learned.set(from, address);",
     to: "from; address;",
     profile: "repairs",
-    seed: 10,
+    seed: 21,
   },
   {
     name: "a learner is promoted while its vote is withheld",
