@@ -33,7 +33,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "index > state.commit && log.termAt(index) === term",
     to: "index > state.commit",
     profile: "short leads",
-    seed: 227,
+    seed: 816,
   },
   {
     name: "a follower adopts the leader's commit index beyond its verified entries",
@@ -41,7 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "Math.min(commit, verified)",
     to: "Math.min(commit, log.last)",
     profile: "snapshots",
-    seed: 2,
+    seed: 4,
   },
   {
     name: "a follower acknowledges entries that it has not matched with the leader",
@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "Math.max(verified, log.before.index)",
     to: "log.last",
     profile: "snapshots",
-    seed: 208,
+    seed: 151,
   },
   {
     name: "an append that ends before the follower's last entry truncates its log",
@@ -81,7 +81,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "|| !knowsCommit(state)) return",
     to: ") return",
     profile: "crash",
-    seed: 4,
+    seed: 18,
   },
   {
     name: "a repeated command is applied again",
@@ -110,7 +110,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "while (this.configurationIndex >= index) this.#memberships.pop();",
     to: "",
     profile: "membership",
-    seed: 36,
+    seed: 26,
   },
   {
     name: "learners count towards the quorum",
@@ -217,7 +217,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: `outbox.save({ kind: "truncate", from: index, term });`,
     to: "outbox; term;",
     profile: "disk",
-    seed: 2,
+    seed: 4,
   },
   {
     name: "a member learns no address from a leader or candidate",
