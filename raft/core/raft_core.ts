@@ -4,7 +4,7 @@
 
 import type { Configuration } from "./configuration.ts";
 import { advanceCommit } from "./commitment.ts";
-import { electionTimeout, onVoteRequest, onVoteResponse } from "./election.ts";
+import { electionTimeout, onVoteDurable, onVoteRequest, onVoteResponse } from "./election.ts";
 import type { Entry, MemberId } from "./entry.ts";
 import { onAppendRequest, onArriving, onSnapshotRequest } from "./following.ts";
 import type { Restored, Snapshot } from "./journal_record.ts";
@@ -17,7 +17,8 @@ import type { Write } from "./outbox.ts";
 import { propose } from "./proposing.ts";
 import type { ProposalRefusal } from "./proposing.ts";
 import { expireReads, onReadRequest, onReadResponse, read, settleReads } from "./reading.ts";
-import { askForTarget, beginRejoin, mustBeQuiet, onTarget, settleRejoin } from "./rejoin.ts";
+import { askForTarget, beginRejoin, mustBeQuiet, onTarget } from "./rejoin.ts";
+import { reportedLevel, settleRejoin } from "./rejoin.ts";
 import { beginRound, feed, MESSAGE_LIMITS } from "./replicating.ts";
 import { onAppendResponse, onSnapshotResponse, onUnreachable } from "./replicating.ts";
 import { adoptTerm, awaitLeader, checkQuorum, follow, hearsLeader } from "./roles.ts";
@@ -149,7 +150,9 @@ export class RaftCore {
     this.#watchDisk();
     if (state.leadership !== null) {
       if (nowMs >= state.leadership.heartbeatDueMs) beginRound(state);
-    } else if (nowMs >= state.electionDueMs) electionTimeout(state);
+    } else if (nowMs >= state.electionDueMs && !state.outbox.isHolding) {
+      electionTimeout(state);
+    }
     expireReads(state);
     askForTarget(state);
   }
@@ -259,7 +262,9 @@ export class RaftCore {
   persisted(sequence: number, nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);
+    const wasHolding = state.outbox.isHolding;
     state.outbox.persisted(sequence);
+    if (wasHolding && !state.outbox.isHolding) onVoteDurable(state);
     state.log.endWrite();
     this.#overtakenMs = null;
   }
@@ -281,7 +286,7 @@ export class RaftCore {
   /** Rejects a request from an older term, so that its sender learns the current term. */
   #answerOld({ kind, from }: Message): void {
     const state = this.#state;
-    const { log, journalId, level } = state;
+    const { log, journalId } = state;
     if (kind === "vote_request") {
       send(state, from, { kind: "vote_response", pre: false, granted: false });
     } else if (kind === "append_request" || kind === "snapshot_request") {
@@ -294,7 +299,7 @@ export class RaftCore {
         conflictIndex: log.last + 1,
         round: 0,
         journalId,
-        level,
+        level: reportedLevel(state),
       });
     }
   }
