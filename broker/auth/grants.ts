@@ -116,4 +116,6 @@ export function mayReadGroup(grants: Grants, stream: string, group: string): boo
 export interface TokenVerifier {
   /** Verifies a token. @throws {AuthRefused} and never any other error */
   verify(tenant: string, token: string): Promise<Grants>;
+  /** Frees what is cached about expired tokens. The server calls it periodically. */
+  dropExpired?(): void;
 }

@@ -109,6 +109,10 @@ class FelixTokenVerifier implements PrefetchingVerifier {
     return await verifying;
   }
 
+  dropExpired(): void {
+    this.#verdicts.dropExpired(this.#nowSeconds());
+  }
+
   async #verify(
     tenant: string,
     token: string,

@@ -306,3 +306,17 @@ Deno.test("an authentication error never quotes the token", async () => {
   }
   throw new Error("the token was let in");
 });
+
+Deno.test("the verifier drops the results of tokens that its clock finds expired", async () => {
+  const { verifier, server, clock, metrics } = createLab();
+  server.serve(labKeySet(key));
+  const token = await labToken(key);
+  await verifier.verify("t1", token);
+  for (const [seconds, checks] of [[NOW + 960, 1], [NOW + 961, 2]] as const) {
+    clock.seconds = seconds;
+    verifier.dropExpired?.();
+    clock.seconds = NOW;
+    await verifier.verify("t1", token);
+    assertEquals(metrics.signaturesChecked, checks);
+  }
+});

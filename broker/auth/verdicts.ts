@@ -47,6 +47,13 @@ export class Verdicts {
     }
   }
 
+  /** Drops the verdicts of expired tokens, which no client is likely to send again. */
+  dropExpired(nowSeconds: number): void {
+    for (const [key, { grants }] of this.#entries) {
+      if (hasExpired(grants, nowSeconds)) this.#drop(key);
+    }
+  }
+
   #drop(key: string): void {
     this.#size -= this.#entries.get(key)?.size ?? 0;
     this.#entries.delete(key);

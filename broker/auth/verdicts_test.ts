@@ -48,3 +48,15 @@ Deno.test("the token cache drops expired tokens and those verified with replaced
   verdicts.add("t", "a", KEYS, GRANTS);
   assertEquals(verdicts.find("ta", "", KEYS, 0), null);
 });
+
+Deno.test("the token cache frees expired tokens that are not sent again", () => {
+  const verdicts = new Verdicts(100, 1000);
+  verdicts.add("t", "a".repeat(400), KEYS, { ...GRANTS, expiresAtSeconds: 200 });
+  verdicts.add("t", "b".repeat(400), KEYS, GRANTS);
+  verdicts.dropExpired(160);
+  assertEquals(verdicts.count, 2);
+  verdicts.dropExpired(161);
+  assertEquals(verdicts.count, 1);
+  verdicts.add("t", "c".repeat(400), KEYS, GRANTS);
+  assertEquals(verdicts.count, 2, "the size of a dropped token is free again");
+});

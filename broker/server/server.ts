@@ -182,6 +182,7 @@ class BrokerServer implements RunningBroker {
       options.balanceMemory?.();
       if (++sweeps % TIDY_SWEEPS === 0) {
         for (const [, groups] of catalog.groups?.open() ?? []) groups.tidy();
+        options.tokens.dropExpired?.();
       }
       const isClockTrusted = options.clock?.isTrusted() ?? true;
       this.#kafka?.sweep(isClockTrusted);
