@@ -288,9 +288,11 @@ export class Channel {
     let firstPartMs = Infinity;
     try {
       while (!this.#ended) {
-        const view = await this.#stream.read(reader.space());
+        let view = await this.#stream.read(reader.space());
         if (view === null) return this.#end(null);
         reader.filled(view);
+        // The suspended loop would keep the buffer of a large frame until the next bytes arrive.
+        view = null;
         const nowMs = monotonicMs();
         progress.answeredIn(nowMs - this.openedMs);
         this.#readMs = nowMs;

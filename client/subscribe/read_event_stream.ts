@@ -57,13 +57,15 @@ export async function readEventStream(
         const ready = receiver.capacity();
         if (ready !== null) await ready;
       }
-      const view = await stream.read(reader.space());
+      let view = await stream.read(reader.space());
       if (view === null) {
         return reader.inHeader
           ? { kind: "finished" }
           : { kind: "lost", cause: violation(context, "the stream ended inside a frame") };
       }
       reader.filled(view);
+      // The suspended loop would keep the buffer of a large frame until the next bytes arrive.
+      view = null;
       if (progress) progress.readMs = monotonicMs();
     }
   } catch (error) {

@@ -1,6 +1,7 @@
 // Readers of a broker whose send memory is used up (spec/operations.md §3.15).
 
 import { assert, assertEquals, assertLess } from "@std/assert";
+import { collectGarbage } from "../support/collect_garbage.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { IN_MEMORY, testInMemory } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
@@ -187,4 +188,22 @@ testInMemory("a client that is disconnected for unread answers is logged once", 
   for (const _ of "abc") await (await raw.stream()).send(json({ ...GET, key: "large" }));
   await raw.connection.closed;
   assertEquals(broker.stdout.match(/responses were left unread/g)?.length, 1);
+});
+
+testInMemory("an idle stream keeps no buffer of its last large frame", async () => {
+  await using broker = await DevBroker.start({ durable: false });
+  await using clients = new AsyncDisposableStack();
+  const exchange = async (): Promise<void> => {
+    const client = clients.use(await connectTo(broker));
+    await client.cache("sessions").put("large", new Uint8Array(3 * MIB));
+    await client.cache("sessions").get("large");
+  };
+  const heldBytes = (): number => {
+    collectGarbage();
+    return Deno.memoryUsage().external;
+  };
+  await exchange();
+  const before = heldBytes();
+  for (let count = 0; count < 8; count++) await exchange();
+  assertLess(heldBytes() - before, 8 * MIB);
 });

@@ -40,9 +40,11 @@ export class PublishOnlySession {
     await this.#connection.preauth.enter();
     try {
       while (!this.#ended) {
-        const view = await this.#stream.read(this.#reader.space());
+        let view = await this.#stream.read(this.#reader.space());
         if (view === null) break;
         this.#reader.filled(view);
+        // The suspended loop would keep the buffer of a large frame until the next bytes arrive.
+        view = null;
         this.#context.metrics.wire.reads++;
         for (let pause = this.#turn(); pause !== null; pause = this.#turn()) await pause;
       }
