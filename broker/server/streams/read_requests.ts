@@ -43,9 +43,25 @@ export function answerRead(
   request: ReadRequest,
   { context, shard, client }: Pick<LogCall, "context" | "shard" | "client">,
 ): Promise<Message> {
+  return confirmed(shard, readUnconfirmed(context, shard, client, request));
+}
+
+function readUnconfirmed(
+  context: BrokerContext,
+  shard: StreamShard,
+  client: ClientInfo,
+  request: ReadRequest,
+): Promise<Message> {
   const dueMs = context.nowMs() + SEARCH_MS;
   const start = () => read(shard, request, client, () => context.nowMs() >= dueMs);
-  return confirmed(shard, isScan(request) ? context.scans.run(start) : start());
+  return isScan(request) ? context.scans.run(start) : start();
+}
+
+/** A page that has been read. */
+export interface SmallPage {
+  readonly bytes: number;
+  /** Settles once leadership is confirmed, which the next read need not wait for. */
+  readonly response: Promise<Message>;
 }
 
 /**
@@ -56,22 +72,27 @@ export async function readSmallPage(
   context: BrokerContext,
   client: ClientInfo,
   request: StreamReadMessage,
-): Promise<Message | null> {
+): Promise<SmallPage | null> {
   const shard = findShard(context, client, "stream.read", request);
   if ("code" in shard || shard.log === null) return null;
   // A lower limit would not make a scan read less.
   const isLimited = !isScan(request) && maxBytesOf(request) > SMALL_BYTES;
   const asked = isLimited ? { ...request, max_bytes: BigInt(SMALL_BYTES) } : request;
   const end = Math.min(Number(request.end ?? Infinity), shard.end);
-  const page = await answerRead(asked, { context, shard, client }).catch(() => null);
-  if (page?.type !== "stream_records") return page;
+  const reading = readUnconfirmed(context, shard, client, asked);
+  const response = confirmed(shard, reading);
+  // Nothing else handles the failure of a page that is not used.
+  response.catch(() => {});
+  const page = await reading.catch(() => null);
+  if (page === null) return null;
+  if (page.type !== "stream_records") return { bytes: 0, response };
   const isWhole = page.next_offset >= end || page.records.length === request.max_records;
   if (isLimited && !isWhole) return null;
   let bytes = 0;
   for (const { payload, block } of page.records) {
     bytes += RECORD_BYTES + payload.length + (block?.length ?? 0);
   }
-  return bytes <= SMALL_BYTES ? page : null;
+  return bytes <= SMALL_BYTES ? { bytes, response } : null;
 }
 
 function isScan(request: ReadRequest): boolean {

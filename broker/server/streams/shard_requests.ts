@@ -51,9 +51,9 @@ export class ShardRequests {
   serve(
     request: ShardRequest,
     row: LogRow<Message> | HandlerRow<Message>,
-    page?: Message,
+    page?: Promise<Message>,
   ): boolean {
-    const reply = page === undefined ? this.#start(request, row) : Promise.resolve(page);
+    const reply = page ?? this.#start(request, row);
     const isTrim = request.type === "trim_before";
     const isForbidden = "code" in reply && reply.code === "forbidden";
     if (isForbidden && (!isTrim || reply === REFUSAL.tenantMismatch)) {

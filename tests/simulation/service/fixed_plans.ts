@@ -64,11 +64,9 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   },
   "isolation: slow downloads delay no small read": {
     plan: CROWD,
-    known: { violation: /^isolation/, affects: always },
   },
   "isolation: slow downloads delay no small read when memory is short": {
     plan: { ...CROWD, residentMiB: 340 },
-    known: { violation: /^isolation/, affects: always },
   },
   "rest: leaders stay although one shard makes its disk slow": {
     plan: { ...USUAL, kinds: ["read"], rate: 20, rest: "busyShard" },
