@@ -4,6 +4,7 @@
 import { Buffer } from "node:buffer";
 import type { ServerResponse } from "node:http";
 import type { HttpRequest } from "./http_server.ts";
+import type { ConnectionMemory } from "./options.ts";
 import { Problem } from "./problem.ts";
 import type { Reply } from "./reply.ts";
 
@@ -42,13 +43,17 @@ export class Exchange {
   releaseSeat: (() => void) | undefined;
   readonly #request: HttpRequest;
   readonly #response: ServerResponse;
+  readonly #memory: ConnectionMemory;
+  /** What the response counts in `#memory`. */
+  #chargedBytes = 0;
   #budgets: readonly Budget[] = [];
   #heldBytes = 0;
   #abort: AbortController | undefined;
   #isInterrupted = false;
   #hasEnded = false;
 
-  constructor(request: HttpRequest, response: ServerResponse) {
+  constructor(request: HttpRequest, response: ServerResponse, memory: ConnectionMemory) {
+    this.#memory = memory;
     this.#request = request;
     this.#response = response;
     this.ended = new Promise((resolve) => {
@@ -115,8 +120,36 @@ export class Exchange {
     return true;
   }
 
+  /**
+   * Runs a read whose result may be large, once there is memory for it, and counts the result until
+   * `release`. `bytes` is its expected size, or `null`. @throws {Problem}
+   */
+  async read<Result>(
+    bytes: number | null,
+    read: () => Promise<Result>,
+    sizeOf: (result: Result) => number,
+  ): Promise<Result> {
+    let kept: { readonly result: Result } | undefined;
+    await this.#memory.admit(bytes, async (limitBytes) => {
+      const result = await read();
+      const resultBytes = sizeOf(result);
+      if (resultBytes > limitBytes) return false;
+      this.#charge(resultBytes);
+      kept = { result };
+      return true;
+    });
+    if (kept !== undefined) return kept.result;
+    throw new Problem(503, "overloaded", "the broker has no memory for this response now: retry");
+  }
+
+  #charge(bytes: number): void {
+    this.#memory.charge(bytes - this.#chargedBytes);
+    this.#chargedBytes = bytes;
+  }
+
   /** Releases this exchange's bytes from the budgets. */
   release(): void {
+    this.#charge(0);
     this.hold(-this.#heldBytes, true);
     this.#budgets = [];
   }
@@ -140,7 +173,12 @@ export class Exchange {
       response.writeHead(status, { ...head, "x-accel-buffering": "no" });
       return await this.#stream(body);
     }
-    if (body !== undefined) head["content-length"] = `${Buffer.byteLength(body)}`;
+    if (body !== undefined) {
+      const bytes = Buffer.byteLength(body);
+      head["content-length"] = `${bytes}`;
+      // A range keeps the whole value that was read in memory.
+      this.#charge(Math.max(bytes, this.#chargedBytes));
+    }
     response.writeHead(status, head).end(body);
   }
 
@@ -157,7 +195,10 @@ export class Exchange {
     try {
       for await (const text of body) {
         if (this.#hasEnded || this.#request.method === "HEAD") break;
-        if (!response.write(text)) await this.#drained();
+        if (response.write(text)) continue;
+        this.#charge(response.writableLength);
+        await this.#drained();
+        this.#charge(0);
       }
     } finally {
       clearInterval(heartbeat);

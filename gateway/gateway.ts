@@ -13,7 +13,7 @@ import { HttpServer, type Link } from "./http_server.ts";
 import { openApiDocument } from "./openapi.ts";
 import type { GatewayOptions } from "./options.ts";
 import { challengeOf, describe, invalid, Problem, problemReply } from "./problem.ts";
-import { json, NO_CONTENT, type Reply } from "./reply.ts";
+import { json, lengthOf, NO_CONTENT, type Reply } from "./reply.ts";
 import { bodyOf, queryOf, type Route } from "./route.ts";
 import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
@@ -75,7 +75,7 @@ export class Gateway {
     this.#options = options;
     this.#callers = new Callers(options);
     this.#server = new HttpServer(options, (request, response, link) => {
-      const exchange = new Exchange(request, response);
+      const exchange = new Exchange(request, response, link.memory);
       if (this.#isDraining) exchange.interrupt();
       exchange.index = this.#exchanges.push(exchange) - 1;
       void this.#serve(exchange, request, response, link);
@@ -149,7 +149,7 @@ export class Gateway {
         caller = this.#callerOf(exchange, match, link);
         reply = await this.#handle(exchange, match, caller, link);
       }
-      const bytes = (reply.body as string | Uint8Array | undefined)?.length ?? 0;
+      const bytes = lengthOf(reply);
       // Count the response towards the memory budget. If it does not fit, refuse only a GET: any
       // other request has already taken effect.
       if (!exchange.hold(bytes, bytes === 0 || request.method !== "GET")) throw overloaded();
@@ -261,8 +261,8 @@ export class Gateway {
     const body = bodyOf(route, bytes);
     const namesLogs = this.#options.namesLogs?.() ?? true;
     const hasJobTerms = this.#options.hasJobTerms?.() ?? true;
-    const { currentRules } = caller;
-    return await route.handle({
+    const { rules, currentRules } = caller;
+    const call = {
       client,
       felix,
       params,
@@ -270,10 +270,14 @@ export class Gateway {
       body,
       namesLogs,
       hasJobTerms,
+      rules,
       currentRules,
       header,
       signal,
-    });
+      exchange,
+    };
+    if (!route.readsPayloads) return await route.handle(call);
+    return await exchange.read(null, () => route.handle(call), lengthOf);
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {

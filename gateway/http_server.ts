@@ -8,7 +8,7 @@ import { createServer, IncomingMessage, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
-import type { GatewayOptions } from "./options.ts";
+import type { ConnectionMemory, GatewayOptions } from "./options.ts";
 
 /** Idle timeout of a connection; longer than load balancers keep an idle one for reuse. */
 const IDLE_MS = 75_000;
@@ -22,6 +22,12 @@ const LINGER = { ms: 2000, bytes: 32 * 1024 * 1024 };
 const WRITE_BYTES = 256 * 1024;
 const MAX_UNPARSED_BYTES = 1024 * 1024;
 const MAX_PIPELINED = 16;
+const UNCOUNTED: ConnectionMemory = {
+  charge() {},
+  moved() {},
+  admit: (_, fetch) => fetch(Infinity),
+  close() {},
+};
 
 /**
  * A request whose body goes straight to a callback. Reading it as a stream would take several event
@@ -59,6 +65,7 @@ export type OnRequest = (request: HttpRequest, response: ServerResponse, link: L
 /** One connection, as the stream that `node:http` parses. */
 export class Link extends Duplex {
   readonly connection: HttpConnection;
+  readonly memory: ConnectionMemory;
   /** Whether the peer's address has exceeded its connection limit. */
   isOverLimit = false;
   /** Number of requests that have no complete response yet. */
@@ -75,9 +82,10 @@ export class Link extends Duplex {
   #discardedBytes = 0;
   #socket: Socket | null;
 
-  constructor(connection: HttpConnection) {
+  constructor(connection: HttpConnection, memory: ConnectionMemory) {
     super({ decodeStrings: false });
     this.connection = connection;
+    this.memory = memory;
     this.setMaxListeners(4 * MAX_PIPELINED);
     this.#socket = connection.socket as Socket;
     this.push(connection.received);
@@ -135,7 +143,9 @@ export class Link extends Duplex {
     const bytes = chunks.map(({ chunk, encoding }) =>
       typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
     );
-    this.#send(bytes.length === 1 ? bytes[0]! : Buffer.concat(bytes), done);
+    // Joining a large body to its head would double what a slow reader holds.
+    const isLarge = bytes.some(({ length }) => length > WRITE_BYTES);
+    this.#send(isLarge ? bytes : [Buffer.concat(bytes)], done);
   }
 
   override _final(done: () => void): void {
@@ -146,14 +156,17 @@ export class Link extends Duplex {
 
   override _destroy(_: Error | null, done: (error: Error | null) => void): void {
     this.#socket?.destroy();
+    this.memory.close();
     done(null);
   }
 
   /** Writes in chunks, so that the deadline applies to each chunk and not to the whole response. */
-  #send(bytes: Uint8Array, done: (error?: Error | null) => void): void {
+  #send(parts: Uint8Array[], done: (error?: Error | null) => void): void {
+    const bytes = parts.shift()!;
+    if (bytes.length > WRITE_BYTES) parts.unshift(bytes.subarray(WRITE_BYTES));
     this.#write(bytes.subarray(0, WRITE_BYTES), undefined, (error) => {
-      if (error || bytes.length <= WRITE_BYTES) done(error);
-      else this.#send(bytes.subarray(WRITE_BYTES), done);
+      if (error || parts.length === 0) done(error);
+      else this.#send(parts, done);
     });
   }
 
@@ -165,6 +178,7 @@ export class Link extends Duplex {
     this.#writeDueMs = performance.now() + TRANSFER_MS;
     this.#socket?.write(chunk, encoding, (error) => {
       this.#writeDueMs = Infinity;
+      this.memory.moved();
       done(error);
     });
   }
@@ -198,7 +212,7 @@ export class HttpServer {
   /** Serves a connection until it ends. */
   serve(connection: HttpConnection): void {
     const { counters, maxConnectionsPerIp } = this.#options;
-    const link = new Link(connection);
+    const link = new Link(connection, this.#options.openMemory?.() ?? UNCOUNTED);
     const address = connection.clientOf(undefined);
     const same = this.#perAddress.get(address) ?? 0;
     link.isOverLimit = !connection.isProxy && maxConnectionsPerIp > 0 &&

@@ -4,5 +4,5 @@
  * @module
  */
 export { Gateway } from "./gateway.ts";
-export type { CallerRules, GatewayCounters, GatewayOptions } from "./options.ts";
+export type { CallerRules, ConnectionMemory, GatewayCounters, GatewayOptions } from "./options.ts";
 export { openApiDocument } from "./openapi.ts";

@@ -33,7 +33,12 @@ export function openApiDocument(version: string): object {
     paths,
     components: {
       schemas,
-      responses: { Failure: { description: "An error; see `outcome`", content } },
+      responses: {
+        Failure: {
+          description: "An error; see `outcome`. Repeat a 429 or 503 after `Retry-After`.",
+          content,
+        },
+      },
       securitySchemes: {
         token: { type: "http", scheme: "bearer" },
         credential: { type: "http", scheme: "basic", description: "`[TENANT/]NAME:SECRET`" },

@@ -19,6 +19,24 @@ export interface CallerRules {
   ): string | null;
   /** Counts a connection against the quotas; returns its release, or why it is refused. */
   takeConnection(): (() => void) | string;
+  /** The size of a cached value; 0 if there is none, `null` if this broker cannot tell. */
+  valueBytes?(namespace: string, cache: string, key: string): number | null;
+}
+
+/** One connection's account in the hosting broker's memory for responses. */
+export interface ConnectionMemory {
+  /** Counts bytes that the socket has yet to take; negative once it has taken them. */
+  charge(bytes: number): void;
+  /** Notes that the socket has taken bytes. */
+  moved(): void;
+  /**
+   * Runs a read of about `bytes`, or with `null` of unknown size, in its turn. `fetch` resolves to
+   * whether its result was within `limitBytes`; if not, it must keep nothing, and is called again.
+   * Resolves to `false` if the read is refused.
+   */
+  admit(bytes: number | null, fetch: (limitBytes: number) => Promise<boolean>): Promise<boolean>;
+  /** Frees all that is counted, and refuses a waiting read. */
+  close(): void;
 }
 
 /** Options of a `Gateway`. */
@@ -53,6 +71,8 @@ export interface GatewayOptions {
   hasJobTerms?(): boolean;
   /** The rules for a token; `null` if it is not accepted. Default: brokers check each request. */
   rulesOf?(tenant: string, token: string): Promise<CallerRules | null>;
+  /** Opens the account of a new connection. Default: no read waits for memory. */
+  openMemory?(): ConnectionMemory;
   readonly counters: GatewayCounters;
   /** Called with an error that is a bug of the gateway. */
   onFault(error: unknown): void;

@@ -15,6 +15,11 @@ export class JsonText {
 
 export const NO_CONTENT: Reply = { status: 204 };
 
+/** The length of a reply's body; 0 if it has none, or is streamed. */
+export function lengthOf({ body }: Reply): number {
+  return typeof body === "string" || body instanceof Uint8Array ? body.length : 0;
+}
+
 export function json(status: number, value: unknown): Reply {
   return { status, type: "application/json", body: `${stringify(value)}\n` };
 }

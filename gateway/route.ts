@@ -3,6 +3,7 @@
 import type { FelixClient, NamespaceView } from "@felix/client";
 import { z } from "zod";
 import { parseBody } from "./content.ts";
+import type { Exchange } from "./exchange.ts";
 import type { CallerRules } from "./options.ts";
 import { invalid } from "./problem.ts";
 import type { Reply } from "./reply.ts";
@@ -24,6 +25,10 @@ export interface Call<Query = unknown, Body = unknown> {
   readonly namesLogs: boolean;
   /** Whether every broker derives job ids from an `Idempotency-Key` as this one would. */
   readonly hasJobTerms: boolean;
+  /** Admits the reads of a handler whose route lacks `readsPayloads`. */
+  readonly exchange: Pick<Exchange, "read">;
+  /** The hosting broker's rules for the token that the caller's client connected with. */
+  readonly rules: CallerRules | null;
   /** The hosting broker's rules for the caller's current token, if it has any. */
   currentRules(): Promise<CallerRules | null>;
   /** A header by its lower-case name. */
@@ -52,6 +57,11 @@ export interface Route<Query = unknown, Body = unknown> {
    * parameter, since `EventSource` cannot set headers.
    */
   readonly isEventStream?: true;
+  /**
+   * Marks a handler that changes nothing, and whose response has an unknown size. It waits for
+   * memory, and may be called twice.
+   */
+  readonly readsPayloads?: true;
   /** If set, a request with `Idempotency-Key` is refused, with this advice in the error. */
   readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;

@@ -3,6 +3,7 @@
 import { type ApiName, ErrorCode, type Request, type Response } from "@felix/kafka";
 import { objectPath } from "../auth/object_path.ts";
 import type { ConnectionBudget, StreamShard } from "../core/mod.ts";
+import type { ResponseMemory } from "../memory/response_memory.ts";
 import type { BrokerContext } from "../server/context.ts";
 import type { Caller } from "./authentication.ts";
 import type { Brokers } from "./brokers.ts";
@@ -31,6 +32,7 @@ export interface Link {
   readonly remoteHost: string;
   readonly localHost: string;
   readonly budget: ConnectionBudget;
+  readonly memory: ResponseMemory;
   readonly waits: Waits;
   /** The waits for batches that are already stored. A shutdown does not end them. */
   readonly commitWaits: Waits;

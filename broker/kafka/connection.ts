@@ -7,6 +7,7 @@ import { Frames } from "@felix/kafka";
 import type { AnyRequest, ApiName, Response } from "@felix/kafka";
 import type { ByteSocket, SocketReceiver } from "@felix/transport/sockets";
 import type { ConnectionBudget } from "../core/mod.ts";
+import { ResponseMemory } from "../memory/response_memory.ts";
 import type { Authentication } from "./authentication.ts";
 import { Deferred } from "./call.ts";
 import type { Handler, KafkaContext, Link } from "./call.ts";
@@ -28,6 +29,8 @@ const MAX_OWED = 256;
 const IDLE_MS = 600_000;
 /** Timeout for the client to read one write. */
 const WRITE_MS = 120_000;
+/** How long a fetch may wait for memory; well within the request timeouts of clients. */
+const MEMORY_WAIT_MS = 5000;
 
 /** A response slot, queued in request order; its chunks are `null` until it is ready. */
 interface Owed {
@@ -41,6 +44,7 @@ export class KafkaConnection implements SocketReceiver, Link {
   readonly remoteHost: string;
   readonly localHost: string;
   readonly budget: ConnectionBudget;
+  readonly memory: ResponseMemory;
   readonly waits: Waits = new Waits();
   readonly commitWaits: Waits = new Waits();
   readonly readAhead: ReadAhead;
@@ -76,6 +80,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.remoteHost = socket.remoteHost;
     this.localHost = socket.localHost;
     this.budget = kafka.broker.pipeline.createBudget();
+    this.memory = new ResponseMemory(kafka.broker.sending, MEMORY_WAIT_MS);
     this.readAhead = new ReadAhead(kafka);
     this.#activeMs = kafka.broker.nowMs();
   }
@@ -133,6 +138,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.waits.end();
     this.commitWaits.end();
     this.readAhead.discard();
+    this.memory.close();
     this.#authentication.release();
     this.#kafka.broker.pipeline.closeBudget(this.budget);
     this.#kafka.responseBytes -= this.#unsentBytes;
@@ -249,6 +255,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     const bytes = sign * chunks.reduce((sum, { length }) => sum + length, 0);
     this.#unsentBytes += bytes;
     this.#kafka.responseBytes += bytes;
+    this.memory.charge(bytes);
   }
 
   /** Writes the responses that are ready, unless a write is in flight. */
@@ -266,6 +273,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.#socket.write(chunks, () => {
       if (this.#state === "closed") return;
       this.#writeDueMs = Infinity;
+      this.memory.moved();
       this.#count(chunks, -1);
       this.readAhead.start();
       this.#flush();

@@ -3,6 +3,7 @@
 
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
+import { LARGE_BYTES } from "../memory/send_memory.ts";
 import type { Call } from "./call.ts";
 import { PartitionRead, type ResponseBudget } from "./partition_read.ts";
 import { findPartition, findTopic, topicNames, UNKNOWN_ID } from "./topics.ts";
@@ -19,7 +20,7 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
   if (request.sessionId !== 0 && request.sessionEpoch > 0) {
     return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }
-  const { kafka, caller, link: { waits, readAhead } } = call;
+  const { kafka, caller, link: { waits, readAhead, memory } } = call;
   const { broker } = kafka;
   const deadlineMs = broker.nowMs() + request.maxWaitMs;
   const ownBytes = kafka.responseBytes < SHARED_BYTES ? broker.settings.maxFrameBytes : SMALL_BYTES;
@@ -35,23 +36,34 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
     );
   });
   let heldBytes = 0;
+  let isRefused = false;
   try {
     for (;;) {
       // In the request's order, prefetched or not: only the first records may exceed the limits.
       for (let at = 0; at < reads.length; at++) {
         const read = reads[at] = prepared(reads[at]!, budget) ?? reads[at]!;
-        if (read.isDue) await read.fill(budget, broker);
-        kafka.responseBytes += maxBytes - budget.bytes - heldBytes;
-        heldBytes = maxBytes - budget.bytes;
+        if (read.isDue) {
+          if (!needsTurn(read, budget)) await read.fill(budget, broker);
+          else if (!isRefused) {
+            const filled = await readInTurn(read, budget, call);
+            isRefused = filled === null;
+            reads[at] = filled ?? read;
+          }
+        }
+        const addedBytes = maxBytes - budget.bytes - heldBytes;
+        kafka.responseBytes += addedBytes;
+        memory.charge(addedBytes);
+        heldBytes += addedBytes;
       }
       const leftMs = deadlineMs - broker.nowMs();
-      if (heldBytes >= request.minBytes || leftMs <= 0 || waits.isEnding) break;
+      if (heldBytes >= request.minBytes || leftMs <= 0 || waits.isEnding || isRefused) break;
       if (reads.length === 0 || reads.some(({ isFinal }) => isFinal)) break;
       if (reads.some(({ isDue }) => isDue)) continue;
       await waits.wait(leftMs, reads.map(({ partition }) => partition!));
     }
   } finally {
     kafka.responseBytes -= heldBytes;
+    memory.charge(-heldBytes);
   }
   readAhead.plan(reads);
   const row = broker.metrics.tenants.row(caller.tenant);
@@ -64,4 +76,32 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
     partitions: partitions.map(() => reads[next++]!.response()),
   }));
   return { responses };
+}
+
+/** Whether the first records of a partition may take so much memory that they must wait for it. */
+function needsTurn(read: PartitionRead, budget: ResponseBudget): boolean {
+  if (read.count > 0 || (!budget.isEmpty && budget.bytes < LARGE_BYTES)) return false;
+  return (read.dueBytes ?? Infinity) >= LARGE_BYTES;
+}
+
+/** Reads a partition once there is memory for it; `null` if there was none in time. */
+async function readInTurn(
+  { wanted, partition }: PartitionRead,
+  budget: ResponseBudget,
+  { kafka, link }: Call,
+): Promise<PartitionRead | null> {
+  let kept: PartitionRead | null = null;
+  const allowedBytes = Math.min(budget.bytes, wanted.partitionMaxBytes);
+  await link.memory.admit(null, async (limitBytes) => {
+    const read = new PartitionRead(wanted, partition!);
+    const left = { bytes: Math.min(budget.bytes, limitBytes), isEmpty: budget.isEmpty };
+    await read.fill(left, kafka.broker);
+    const isShortened = limitBytes < allowedBytes && read.isFinal;
+    if (isShortened || read.sizeBytes > limitBytes) return false;
+    budget.bytes -= read.sizeBytes;
+    budget.isEmpty = left.isEmpty;
+    kept = read;
+    return true;
+  });
+  return kept;
 }

@@ -5,7 +5,7 @@ import { BatchWriter, ErrorCode } from "@felix/kafka";
 import type { Response } from "@felix/kafka";
 import { StorageError, TrimmedError } from "@felix/storage";
 import { CommitUnknownError, NO_BLOCK } from "../core/mod.ts";
-import { type Delivery, RECORD_PREFIX_BYTES, skipRecords } from "../core/mod.ts";
+import { bodyBytes, type Delivery, RECORD_PREFIX_BYTES, skipRecords } from "../core/mod.ts";
 import type { BrokerContext } from "../server/context.ts";
 import { Partition } from "./partition.ts";
 import { addStored } from "./stored_form.ts";
@@ -73,6 +73,14 @@ export class PartitionRead {
     if (this.isFinal) return false;
     const { shard, log, end } = this.partition!;
     return !shard.active || this.#next < end || this.#next > log.tail;
+  }
+
+  /** The size of the records that `fill` could add; `null` if they are not all in memory. */
+  get dueBytes(): number | null {
+    const { shard, end } = this.partition!;
+    if (!shard.active || this.#next >= end) return 0;
+    if (this.#next < shard.oldest) return null;
+    return shard.recentFrom(this.#next, end).reduce((sum, batch) => sum + bodyBytes(batch), 0);
   }
 
   /** Adds the available records that fit the limits, or sets the error code. */

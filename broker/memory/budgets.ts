@@ -22,6 +22,8 @@ const POOL_SHARE = 0.7;
 const SPARE_SHARE = 1 / 2;
 /** The resident part of its memory from which a process is about to be killed. */
 const EXHAUSTED_SHARE = 7 / 8;
+/** The resident part of its memory from which a process starts no large read that it can refuse. */
+const NEAR_EXHAUSTION_SHARE = 3 / 4;
 /** The resident part of its memory up to which a process has room for reads beyond their budget. */
 const ROOMY_SHARE = 5 / 8;
 /** A read takes several times its size in copies and garbage. */
@@ -77,8 +79,9 @@ export function isExhausted(memoryBytes: number): boolean {
 }
 
 /** What the reads of one of a broker's `workers` may add, going by the memory in real use. */
-export function sendRoomBytes(memoryBytes: number, workers: number): number {
-  return (ROOMY_SHARE * memoryBytes - Deno.memoryUsage().rss) / READ_WEIGHT / workers;
+export function sendRoomBytes(memoryBytes: number, workers: number, canRefuse = false): number {
+  const share = canRefuse ? NEAR_EXHAUSTION_SHARE : ROOMY_SHARE;
+  return (share * memoryBytes - Deno.memoryUsage().rss) / READ_WEIGHT / workers;
 }
 
 /** The default of a budget, in whole mebibytes. */

@@ -24,7 +24,7 @@ const READING_SHARE = 1 / 4;
 const SMALL_SHARE = 1 / 4;
 /** How many later reads may start before the oldest waiting read does. */
 const MAX_PASSES = 8;
-/** The multiple of the budget from which stalled readers may lose events or their connection. */
+/** The multiple of the budget from which readers may lose events, a read or their connection. */
 const LOSS_FACTOR = 4;
 
 /** A subscription whose queue can give way. */
@@ -41,8 +41,11 @@ export interface QueueOwner {
 
 /** The measured memory of the process. */
 export interface ProcessMemory {
-  /** What further reads may take; 0 or less if there is no room. */
-  roomBytes(): number;
+  /**
+   * What further reads may take; 0 or less if there is no room. A wait that can end in a refusal
+   * begins later than others, so with `canRefuse` the room lasts until near exhaustion.
+   */
+  roomBytes(canRefuse: boolean): number;
   /** No reader loses events or its connection unless this holds. */
   isExhausted(): boolean;
 }
@@ -83,11 +86,14 @@ export interface Read {
    * resolves to `false`, and `read` is called later.
    */
   readIfSmall?: (() => Promise<boolean>) | undefined;
+  /** For a read that can be refused: cancels it, unless it has started. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface WaitingRead {
   readonly reservation: Hold;
   readonly bytes: number;
+  readonly canRefuse: boolean;
   readonly start: () => void;
 }
 
@@ -153,6 +159,12 @@ export class SendMemory {
     return this.usedBytes >= this.budgetBytes && !this.#isClosed;
   }
 
+  /** Whether large reads that can be refused must not start. */
+  get isNearExhaustion(): boolean {
+    const unsentBytes = this.usedBytes - this.#reservedBytes;
+    return unsentBytes >= LOSS_FACTOR * this.budgetBytes && this.#process.roomBytes(true) <= 0;
+  }
+
   /** Counts a batch that has entered its first queue; negative when it has left its last. */
   chargeQueued(bytes: number): void {
     this.#queuedBytes += bytes;
@@ -178,13 +190,14 @@ export class SendMemory {
 
   /**
    * Starts a read in its turn, which may be at once, and reserves its size until it settles.
-   * `hold` is that of the stream which will send the result.
+   * `hold` is that of the stream which will send the result. A cancelled read resolves too.
    */
-  async run(hold: Hold, { bytes, read, readIfSmall }: Read): Promise<void> {
+  async run(hold: Hold, { bytes, read, readIfSmall, signal }: Read): Promise<void> {
+    if (signal?.aborted) return;
     const reservation = emptyHold(hold.account);
     reservation.isReservation = true;
-    const turn = this.#reserve(reservation, bytes, bytes <= SMALL_BYTES || !!readIfSmall);
-    if (turn !== null) await turn;
+    const turn = this.#reserve(reservation, bytes, bytes <= SMALL_BYTES || !!readIfSmall, signal);
+    if (turn !== null && !await turn) return;
     let isDone = true;
     try {
       if (reservation.isSmall && readIfSmall) isDone = await readIfSmall();
@@ -194,7 +207,7 @@ export class SendMemory {
       this.#setBytes(reservation, 0);
       this.#changed();
     }
-    if (!isDone) await this.run(hold, { bytes: Math.max(bytes, SMALL_BYTES + 1), read });
+    if (!isDone) await this.run(hold, { bytes: Math.max(bytes, SMALL_BYTES + 1), read, signal });
   }
 
   /** Stops the timer, and lets the waiting reads run. */
@@ -204,15 +217,31 @@ export class SendMemory {
     this.#changed();
   }
 
-  /** Returns a promise to wait for, or `null` if the bytes are reserved already. */
-  #reserve(reservation: Hold, bytes: number, mayBeSmall: boolean): Promise<void> | null {
+  /** Returns a promise of whether the read may start, or `null` if it may start at once. */
+  #reserve(
+    reservation: Hold,
+    bytes: number,
+    mayBeSmall: boolean,
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> | null {
     if (this.#waiting.size === 0 && this.#mayAdmit()) {
       this.#admit(reservation, bytes);
       this.#changed();
       return null;
     }
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const waiting = { reservation, bytes, start: resolve };
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const cancel = (): void => {
+      this.#waiting.delete(waiting);
+      reservation.account.smallReads.delete(waiting);
+      this.#updateSmallTurn(reservation.account);
+      resolve(false);
+    };
+    const start = (): void => {
+      signal?.removeEventListener("abort", cancel);
+      resolve(true);
+    };
+    const waiting = { reservation, bytes, canRefuse: signal !== undefined, start };
+    signal?.addEventListener("abort", cancel);
     this.#waiting.add(waiting);
     if (mayBeSmall) reservation.account.smallReads.add(waiting);
     this.#updateSmallTurn(reservation.account);
@@ -231,8 +260,9 @@ export class SendMemory {
 
   #measureRoom(nowMs: number): void {
     this.#measuredMs = nowMs;
+    const canRefuse = this.#waiting.values().some((waiting) => waiting.canRefuse);
     // The reads in flight may not have allocated their memory yet.
-    this.#roomBytes = this.#process.roomBytes() - this.#reservedBytes;
+    this.#roomBytes = this.#process.roomBytes(canRefuse) - this.#reservedBytes;
   }
 
   #admit(reservation: Hold, bytes: number): void {

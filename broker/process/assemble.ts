@@ -101,7 +101,7 @@ export function makeParts(
   });
   const { memoryBytes = Number.MAX_SAFE_INTEGER, sharedBudgets = [] } = settings;
   const sending = new SendMemory({
-    roomBytes: () => sendRoomBytes(memoryBytes, settings.workers),
+    roomBytes: (canRefuse) => sendRoomBytes(memoryBytes, settings.workers, canRefuse),
     isExhausted: () => isExhausted(memoryBytes),
   });
   const pool = new MemoryPool({

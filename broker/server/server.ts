@@ -38,6 +38,7 @@ import { Scans } from "./streams/scans.ts";
 import { TurnQueue } from "./output/turn.ts";
 import { within } from "./within.ts";
 import { callerRules } from "./listeners/caller_rules.ts";
+import { ResponseMemory } from "../memory/response_memory.ts";
 import { SendMemory } from "../memory/send_memory.ts";
 import { writes } from "./record_forms.ts";
 
@@ -86,6 +87,8 @@ export interface RunningBroker {
 const SWEEP_MS = 1000;
 /** One of this many sweeps frees the memory that idle shards hold. */
 const TIDY_SWEEPS = 10;
+/** How long a read of the HTTP API may wait for memory before it is refused. */
+const HTTP_MEMORY_WAIT_MS = 10_000;
 /**
  * How long the server must be idle to count as drained, and how long written bytes then get to
  * reach clients before connections are closed.
@@ -291,6 +294,7 @@ class BrokerServer implements RunningBroker {
       namesLogs: () => this.#context.cluster?.features?.has(HTTP_LOG_IDS) ?? true,
       hasJobTerms: () => writes(this.#context, "deno_job_terms"),
       rulesOf: (tenant, token) => callerRules(this.#context, tenant, token),
+      openMemory: () => new ResponseMemory(this.#context.sending, HTTP_MEMORY_WAIT_MS),
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
       maxSubscriptions: settings.maxSubscriptionsPerConn,

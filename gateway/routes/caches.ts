@@ -26,6 +26,14 @@ function entryOf({ felix, params }: Call): [cache: VersionedCache, key: string] 
   return [felix.cache(params["cache"]!) as VersionedCache, params["key"]!];
 }
 
+/** Reads the entry once there is memory for its value. @throws {Problem} */
+function readEntry(call: Call): ReturnType<VersionedCache["entry"]> {
+  const [cache, key] = entryOf(call);
+  const { namespace = "default" } = call.query as { namespace?: string };
+  const bytes = call.rules?.valueBytes?.(namespace, call.params["cache"]!, key) ?? null;
+  return call.exchange.read(bytes, () => cache.entry(key), (entry) => entry?.value.length ?? 0);
+}
+
 function changed(): never {
   throw new Problem(412, "precondition_failed", "the entry is not as the condition requires");
 }
@@ -41,10 +49,9 @@ async function writeIf(
 ): Promise<Reply> {
   const only = onlyVersion(conditions);
   if (only !== null) return await write(only) ?? changed();
-  const [cache, key] = entryOf(call);
   // Conditions such as `If-Match: *` may still hold after another write has come between.
   for (let round = 0; round < MAX_ROUNDS; round++) {
-    const entry = await cache.entry(key);
+    const entry = await readEntry(call);
     if (failedCondition(conditions, entry) !== null) changed();
     const reply = await write(entry);
     if (reply !== null) return reply;
@@ -69,8 +76,7 @@ const get = route({
     304: ["Unchanged", null],
   },
   async handle(call) {
-    const [cache, key] = entryOf(call);
-    const entry = await cache.entry(key);
+    const entry = await readEntry(call);
     if (entry === null) throw new Problem(404, "key_not_found", "the key has no value");
     const { remainingMs } = entry;
     const expiry = typeof remainingMs === "number" && { "felix-remaining-ms": `${remainingMs}` };

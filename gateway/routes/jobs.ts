@@ -206,6 +206,7 @@ function newJobOf(
 const get = route({
   id: "getJob",
   method: "GET",
+  readsPayloads: true,
   path: `${JOBS}/{id}`,
   summary: "Get a job, or wait until it has finished",
   query: query({
@@ -265,6 +266,7 @@ const cancel = route({
 const list = route({
   id: "listJobs",
   method: "GET",
+  readsPayloads: true,
   path: JOBS,
   summary: "List the jobs in one state",
   query: query({

@@ -66,6 +66,7 @@ const put = route({
 const list = route({
   id: "listSchedules",
   method: "GET",
+  readsPayloads: true,
   path: SCHEDULES,
   summary: "List the schedules",
   query: query({ ...GROUP, encoding: ENCODING }),

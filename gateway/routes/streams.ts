@@ -239,6 +239,7 @@ function placeOf({ shard, offset, duplicate }: PublishResult, index: number): ob
 const read = route({
   id: "readRecords",
   method: "GET",
+  readsPayloads: true,
   path: PATH,
   summary: "Read a page of one shard of a durable stream, or its newest records",
   query: query({

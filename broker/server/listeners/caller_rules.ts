@@ -3,7 +3,9 @@
 
 import type { CallerRules } from "@felix/gateway";
 import { AuthRefused } from "../../auth/grants.ts";
+import { cacheShardOf } from "../caches/cache_shard.ts";
 import type { BrokerContext } from "../context.ts";
+import { valueBytes } from "../output/expected_bytes.ts";
 import { verifyUnrevoked } from "../revocation.ts";
 import {
   coversSubject,
@@ -32,6 +34,12 @@ export async function callerRules(
       const denied = keys.findIndex((key) => !coversSubject(subjects, key ?? ""));
       if (denied < 0) return null;
       return subjectForbidden(GATEWAY, "stream.append", stream, keys[denied] ?? "").message;
+    },
+    valueBytes(namespace, name, key) {
+      const cache = context.catalog.caches.find(tenant, namespace, name);
+      if (cache === undefined) return null;
+      const isElsewhere = cache.elsewhere.has(cacheShardOf(key, cache.definition.shards));
+      return isElsewhere ? null : valueBytes(cache, key);
     },
     takeConnection() {
       const quota = context.quotas?.of(grants);

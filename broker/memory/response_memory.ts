@@ -1,0 +1,86 @@
+// The send memory of one HTTP or Kafka connection (spec/operations.md §3.15). These protocols can
+// tell a client to ask again. Rule: near exhaustion no large read starts, and a read that has not
+// started in time is given up.
+
+import { MAX_PAGE_BYTES } from "../core/mod.ts";
+import { emptyHold, type Hold, LARGE_BYTES, SendAccount, SMALL_BYTES } from "./send_memory.ts";
+import type { SendMemory } from "./send_memory.ts";
+
+/** How long a large read that has found the process near exhaustion waits for its next turn. */
+const RETRY_MS = 100;
+
+export class ResponseMemory {
+  readonly #sending: SendMemory;
+  readonly #maxWaitMs: number;
+  readonly #hold: Hold = emptyHold(new SendAccount());
+  #bytes = 0;
+  /** Ends the wait of the latest read. A connection has one read at a time. */
+  #wait: AbortController | undefined;
+  #isClosed = false;
+
+  constructor(sending: SendMemory, maxWaitMs: number) {
+    this.#sending = sending;
+    this.#maxWaitMs = maxWaitMs;
+  }
+
+  /** Counts bytes that the socket has yet to take; negative once it has taken them. */
+  charge(bytes: number): void {
+    if (this.#isClosed) return;
+    this.#bytes += bytes;
+    this.#sending.resize(this.#hold, this.#bytes);
+  }
+
+  /** Notes that the socket has taken bytes. */
+  moved(): void {
+    this.#sending.moved(this.#hold);
+  }
+
+  /**
+   * Runs a read of about `bytes`, or with `null` of unknown size, in its turn. `fetch` resolves to
+   * whether its result was within `limitBytes`; if not, it must keep nothing, and is called again.
+   * Resolves to `false` if the read was given up.
+   */
+  async admit(
+    bytes: number | null,
+    fetch: (limitBytes: number) => Promise<boolean>,
+  ): Promise<boolean> {
+    if (bytes !== null && bytes < LARGE_BYTES) return await fetch(Infinity);
+    if (this.#isClosed) return false;
+    const wait = new AbortController();
+    this.#wait = wait;
+    const timer = setTimeout(() => wait.abort(), this.#maxWaitMs);
+    let mayBeSmall = bytes === null || bytes <= SMALL_BYTES;
+    let isRead = false;
+    const readIfSmall = async (): Promise<boolean> => {
+      mayBeSmall = false;
+      isRead = await fetch(SMALL_BYTES);
+      return isRead;
+    };
+    const read = async (): Promise<void> => {
+      if (!this.#sending.isNearExhaustion) isRead = await fetch(Infinity);
+      else if (mayBeSmall) await readIfSmall();
+    };
+    try {
+      while (!wait.signal.aborted) {
+        await this.#sending.run(this.#hold, {
+          bytes: bytes ?? MAX_PAGE_BYTES,
+          read,
+          readIfSmall: mayBeSmall ? readIfSmall : undefined,
+          signal: wait.signal,
+        });
+        if (isRead || wait.signal.aborted) break;
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      }
+    } finally {
+      clearTimeout(timer);
+    }
+    return isRead;
+  }
+
+  /** Frees all that is counted, and gives up a waiting read. */
+  close(): void {
+    this.charge(-this.#bytes);
+    this.#isClosed = true;
+    this.#wait?.abort();
+  }
+}

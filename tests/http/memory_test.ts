@@ -1,0 +1,37 @@
+// HTTP responses in the broker's send memory (spec/http.md §8).
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { poll } from "../support/poll.ts";
+import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
+
+const MIB = 2 ** 20;
+const USED = "felix_send_memory_bytes";
+const LARGE = "GET caches/sessions/entries/large";
+
+Deno.test("near exhaustion, unread downloads hold back only large reads", async () => {
+  // A broker always uses more than this, and has less than 2 MiB of it for sending.
+  await using broker = await startBroker({ env: { FELIX_MEMORY_BYTES: `${64 * MIB}` } });
+  const api = apiOf(broker);
+  await api("PUT caches/sessions/entries/large", "x".repeat(8 * MIB));
+  await api("PUT caches/sessions/entries/small", "x".repeat(100_000));
+  for (const bytes of [1, MIB]) await api("POST streams/mail/records", { text: "x".repeat(bytes) });
+  using unread = await RawHttp.open(broker);
+  await unread.send(headOf(broker, LARGE));
+  assertMatch(await unread.until(/\r\n\r\n/), /^HTTP\/1.1 200/);
+  await poll(async () => await broker.metric(USED) === 8 * MIB);
+
+  let isAnswered = false;
+  const large = [LARGE, "GET streams/mail/records?from=1"]
+    .map((line) => api(line).finally(() => isAnswered = true));
+  for (const line of ["GET caches/sessions/entries/small", "GET streams/mail/records?limit=1"]) {
+    assertEquals((await api(line)).status, 200);
+  }
+  assert(!isAnswered);
+  for (const answer of await Promise.all(large)) {
+    assertEquals([codeOf(answer), answer.headers.get("retry-after")], ["503 overloaded", "1"]);
+  }
+
+  unread[Symbol.dispose]();
+  assertEquals((await api(LARGE)).text.length, 8 * MIB);
+  await poll(async () => await broker.metric(USED) === 0);
+});
