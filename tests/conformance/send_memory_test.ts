@@ -207,3 +207,20 @@ testInMemory("an idle stream keeps no buffer of its last large frame", async () 
   for (let count = 0; count < 8; count++) await exchange();
   assertLess(heldBytes() - before, 8 * MIB);
 });
+
+testInMemory("without room, the page of a backup waits for its turn", async () => {
+  using _memory = resident(100);
+  await using broker = await DevBroker.start({ durable: true, env: SMALL });
+  await using client = await connectTo(broker);
+  await using raw = await RawConnection.connect(broker);
+  await client.stream("events").publish(new Uint8Array(MIB));
+  const token = await broker.mintToken(["rbac.policy.manage:cluster:*"]);
+  const { stream } = await raw.authenticated(undefined, token);
+  const shard = { kind: "stream", ...SCOPE, name: "events", shard: 0 };
+  await stream.ask({ type: "deno.backup_open", shard, held: [] });
+  await stallLargeGet(broker, raw);
+
+  await stream.send(json({ type: "deno.backup_read" }));
+  assertLess(MIB, (await stream.frame()).payload.length);
+  assertEquals(await broker.metric(MEASURES, 'measure="wait"'), 1);
+});

@@ -10,7 +10,7 @@ import { notServed } from "../redirect.ts";
 import type { Refusal } from "../refusal.ts";
 import { unlisted } from "./catalog_document.ts";
 
-const PAGE_BYTES = 1024 * 1024;
+export const PAGE_BYTES = 1024 * 1024;
 /** Size of a page's header: the offset after its records, and the last record's fingerprint. */
 const PAGE_HEADER_BYTES = 12;
 

@@ -14,7 +14,7 @@ import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { catalogDocument } from "./catalog_document.ts";
-import { Download } from "./download.ts";
+import { Download, PAGE_BYTES } from "./download.ts";
 import { Upload } from "./upload.ts";
 
 /**
@@ -65,6 +65,11 @@ export class Transfer {
   /** Whether an authorized request has opened a shard for backup or restore. */
   get hasShard(): boolean {
     return this.#shard !== null;
+  }
+
+  /** About how large the next response is, if it must wait for memory; otherwise 0. */
+  get expectedBytes(): number {
+    return this.#shard instanceof Download ? PAGE_BYTES : 0;
   }
 
   /** Serves one frame; resolves to whether the stream continues. Never rejects. */
