@@ -9,7 +9,7 @@ import { FelixError } from "@felix/client/errors";
 import { parseArgs } from "node:util";
 import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
-import { measureReaders, READERS } from "./memory_readers.ts";
+import { measureReaders, READER_KINDS } from "./memory_readers.ts";
 
 const MIB = 2 ** 20;
 const BATCH = 1000;
@@ -67,12 +67,12 @@ const { values: { only }, positionals } = parseArgs({
   allowPositionals: true,
 });
 const kinds = Object.keys(KINDS).filter((kind) => only === undefined || kind === only);
-const readers = Object.keys(READERS).filter((kind) => [undefined, "readers", kind].includes(only));
+const readers = READER_KINDS.filter((kind) => [undefined, "readers", kind].includes(only));
 const limitsMib = positionals.length === 0 ? [512, 2048] : positionals.map(Number);
 if (
   kinds.length + readers.length === 0 || !limitsMib.every((mib) => Number.isInteger(mib) && mib > 0)
 ) {
-  const names = [...Object.keys(KINDS), "readers", ...Object.keys(READERS)];
+  const names = [...Object.keys(KINDS), "readers", ...READER_KINDS];
   console.error(`usage: memory-limit [MIB...] [--only ${names.join("|")}]`);
   Deno.exit(2);
 }
