@@ -70,7 +70,7 @@ Deno.test("no read is refused for memory that readers do not hold", async () => 
   assertEquals(await scene.read(6 * MIB, 6 * MIB), true);
 });
 
-Deno.test("a waiting read starts when memory is freed, unless its connection has ended", async () => {
+Deno.test("a waiting read starts when memory is freed, unless its connection ended", async () => {
   using _clock = new VirtualClock();
   using scene = sceneOf(20, true);
   const ended = scene.open();
