@@ -212,8 +212,10 @@ export class Publisher implements LaneHost, WriterHost {
     lane: PublishLane,
     isRetry: boolean,
   ): Promise<{ writer: PublishWriter; viaOwner: boolean }> {
-    if (isRetry) await this.#routes.prepare(lane.scope.route, false);
-    const owner = this.#routes.reachedOwnerOf(lane.scope.route, lane.shard);
+    const { route } = lane.scope;
+    // The retry of another shard may have started the lookup.
+    if (isRetry) await (this.#routes.prepare(route, false) ?? route.loading);
+    const owner = this.#routes.reachedOwnerOf(route, lane.shard);
     const broker = owner ?? await this.#brokers.reach();
     let writers = this.#writers.get(broker);
     if (writers === undefined) {
@@ -230,7 +232,7 @@ export class Publisher implements LaneHost, WriterHost {
     try {
       return { writer: await writers.writerFor(lane), viaOwner: owner !== null };
     } catch (error) {
-      if (owner !== null) lane.scope.route.forget(lane.shard ?? 0, owner.address.text);
+      if (owner !== null) route.forget(lane.shard ?? 0, owner.address.text);
       throw error;
     }
   }

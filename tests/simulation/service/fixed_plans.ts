@@ -31,7 +31,6 @@ const USUAL: Plan = {
 
 const ALONE: Plan = { ...USUAL, brokers: 1, disturbance: "reset" };
 const CROWD: Plan = { ...ALONE, kinds: ["read"], rate: 20, disturbance: "crowd" };
-const always = (): boolean => true;
 
 export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "pace: hits of one busy key take one round trip": {
