@@ -9,6 +9,7 @@ import type { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
+import { microtask } from "../internal/microtask.ts";
 import { NumberedQueue } from "../internal/numbered_queue.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallLane, PublishCall } from "./publish_call.ts";
@@ -62,6 +63,11 @@ export class PublishWriter implements ChannelUser {
   readonly #blocked = new Set<CallLane>();
   readonly #pending = new NumberedQueue<PublishCall>();
   readonly #pump = (): void => this.#wakeBlocked(true);
+  readonly #pumpWindow = (): void => {
+    this.#isPumpDue = false;
+    for (const pump of this.#window.pumps) pump();
+  };
+  #isPumpDue = false;
   /** Whether the broker refuses all further publishes to some shard on this stream. */
   #isRetired = false;
   #unacked = { frames: 0, bytes: 0 };
@@ -184,8 +190,14 @@ export class PublishWriter implements ChannelUser {
     this.#host.answered(call, answer, this);
     lane.inFlight--;
     if (answer.refusal !== undefined) this.#channel.noteError(answer.refusal.code);
-    for (const pump of this.#window.pumps) pump();
-    lane.advance();
+    if (lane.inFlight === 0 || !this.#blocked.has(lane)) {
+      this.#pumpWindow();
+      lane.advance();
+    } else if (!this.#isPumpDue) {
+      // Fill the window once for all the answers of a read.
+      this.#isPumpDue = true;
+      microtask(this.#pumpWindow);
+    }
   }
 
   onFlush(): void {
@@ -223,7 +235,7 @@ export class PublishWriter implements ChannelUser {
       lane.inFlight--;
     }
     for (const lane of this.lanes) lane.advance();
-    for (const pump of this.#window.pumps) pump();
+    this.#pumpWindow();
   }
 
   /** The lane sends nothing more behind a refused publish, so the broker may lift its fence. */
