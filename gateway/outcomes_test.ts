@@ -51,6 +51,8 @@ const OTHERS = ["createToken", "putStream", "putCache"];
 const REQUEST = {
   namesLogs: true,
   hasJobTerms: true,
+  rules: null,
+  exchange: { read: <Result>(_: unknown, read: () => Promise<Result>) => read() },
   currentRules: () => Promise.resolve(null),
   header: () => undefined,
   signal: () => new AbortController().signal,

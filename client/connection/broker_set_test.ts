@@ -150,7 +150,7 @@ test("after `not_leader` from a cached leader, a publish tries the seed broker",
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
 });
 
-test("an ack that names the shard's leader moves publishes to it once it is connected", async () => {
+test("an ack that names the shard's leader moves publishes there once connected", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   const script = onPublish((stream, frame) => {

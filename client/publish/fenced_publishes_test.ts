@@ -13,7 +13,7 @@ const codeOf = (call: Promise<unknown>) => call.then(() => "ok", (error) => erro
 
 type Fate = "store" | "refuse" | "drop";
 
-/** A broker with fences, whose answers take `delayMs`. `fateOf` decides on each unfenced publish. */
+/** A broker with fences, whose answers take `delayMs`. `fateOf` decides on unfenced publishes. */
 async function fencing(fateOf: (frame: PublishFrame) => Fate, delayMs = 0, publishWindow = 8) {
   const fences = new WeakMap<object, Map<string, bigint>>();
   const stored: string[] = [];

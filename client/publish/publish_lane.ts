@@ -32,7 +32,7 @@ type State =
    * them, only one call is in flight until one has a known outcome.
    */
   | "unproven"
-  /** A call has failed. The lane waits for the answers in flight, and for the first call's delay. */
+  /** A call has failed. The lane waits for the answers in flight and the first call's delay. */
   | "stopped"
   /** Only the first call is in flight, until one has a known outcome. */
   | "probing";

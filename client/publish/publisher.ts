@@ -361,7 +361,7 @@ export class Publisher implements LaneHost, WriterHost {
     if (isProbing && isRefusedByOutage && !isRerouted) this.#failWaiting(lane, error, null, call);
   }
 
-  /** Counts a failure for the calls whose delay is over too, so that each ends by its own limits. */
+  /** Counts a failure for the calls whose delay is over too, so each ends by its own limits. */
   #failWaiting(
     lane: CallLane,
     error: FelixError,

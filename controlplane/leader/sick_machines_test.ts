@@ -18,7 +18,7 @@ function machines(count: number) {
   };
 }
 
-Deno.test("slowness that follows the leaders is undone, and not treated again while it lasts", () => {
+Deno.test("slowness that follows the leaders is undone, and left alone while it lasts", () => {
   const after = machines(3);
   assertEquals(after(20, { a: 800 }), "a");
   assertEquals(after(10, { a: 800, b: 800 }), "a");
