@@ -61,6 +61,8 @@ class Lane<Call> {
    * Whether a running call has failed or taken another stream, so that no other kind may follow.
    */
   isBroken = false;
+  /** The newest call at the last `overloaded` refusal; -1 once a later call has succeeded. */
+  throttled = -1;
   /** A barrier that has let the calls pass, and takes a turn again before the next call. */
   passed: Barrier<Call> | null = null;
   isAdvancing = false;
@@ -152,6 +154,11 @@ export class KeyTurns<Call> {
     lane.promised = Math.max(lane.promised, number);
   }
 
+  /** Notes that a call was refused for a quota or an overload. */
+  throttled({ lane }: Turn<Call>): void {
+    lane.throttled = lane.turns - 1;
+  }
+
   /** Notes that a sent call has failed for its caller, and whether it may have taken effect. */
   rejected({ lane, kind, number, first }: Turn<Call>, isInDoubt: boolean): void {
     lane.isBroken = true;
@@ -169,6 +176,7 @@ export class KeyTurns<Call> {
         lane.written = Math.max(lane.written, number);
         lane.promised = Math.max(lane.promised, number);
       }
+      if (number > lane.throttled) lane.throttled = -1;
       lane.answeredRun = Math.max(lane.answeredRun, turn.run);
       if (lane.boundary === turn && !lane.isBroken) lane.boundary = null;
     }
@@ -179,7 +187,7 @@ export class KeyTurns<Call> {
   /** Starts a failed call again, as soon as that keeps the order. */
   retry(turn: Turn<Call>): void {
     const { lane } = turn;
-    if (turn.kind === "read" && lane.boundary === null) return this.#host.start(turn.call!);
+    if (mayOvertake(turn) && lane.boundary === null) return this.#host.start(turn.call!);
     stop(turn, "waiting");
     (lane.refused ??= []).push(turn);
     this.advance(turn);
@@ -299,7 +307,7 @@ export class KeyTurns<Call> {
     const isMixed = lane.boundary !== null || !continuesRun(next);
     if (isMixed && (lane.isBroken || lane.sent < lane.running)) return false;
     // An add returns the sum so far, so it must not overtake a refused one if a broker can tell.
-    const isOrdered = isMixed || next.kind === "add";
+    const isOrdered = isMixed || (next.kind === "add" && !mayOvertake(next));
     const isSent = (isOrdered && this.#host.follow(next.call, last.call, lane.firstId)) ||
       (!isMixed && this.#host.follow(next.call, last.call, undefined));
     if (!isSent) return false;
@@ -323,6 +331,14 @@ function mayBegin<Call>({ lane, kind }: Turn<Call>): boolean {
   if (lane.refused !== null) return false;
   if (lane.running === 0) return true;
   return kind === "read" && lane.last!.kind === "read" && lane.boundary === null;
+}
+
+/**
+ * Whether a call may pass others of its kind. Throttled adds do: in order, they would be refused
+ * one at a time, and the later ones would time out.
+ */
+function mayOvertake<Call>({ lane, kind }: Turn<Call>): boolean {
+  return kind === "read" || (kind === "add" && lane.throttled >= 0);
 }
 
 function changesValue(kind: TurnKind): boolean {

@@ -1,6 +1,8 @@
 // Calls arrive at a steady rate on one key, while its shard moves (spec/client.md §9, §12.3).
-// Rule: none fails, adds keep their order, and calls soon are as fast as before.
+// Rule: none fails, adds keep their order, and calls soon are as fast as before. Over a
+// quota, each add is stored or refused.
 
+import type { ReconnectPolicy } from "@felix/client";
 import { assertEquals, assertLess } from "@std/assert";
 import { sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
@@ -39,10 +41,32 @@ async function moveUnderLoad(cluster: SimulatedCluster, everyMs: number, roundTr
   assertEquals(await Promise.all(sessions), sessions.map(() => ["v", true]));
 }
 
+async function burstOverQuota(cluster: SimulatedCluster, reconnect: ReconnectPolicy) {
+  await create(cluster, "cache", "busy");
+  await using client = await cluster.connect({ reconnect });
+  const counters = client.counters("busy");
+  const timeoutMs = reconnect.attempts === 1 ? 500 : 5000;
+  const outcomes = await Promise.all(Array.from(
+    { length: 300 },
+    () => counters.add("hits", 1, { timeoutMs }).then(() => "ok", (error) => error.code),
+  ));
+  assertEquals(new Set(outcomes), new Set(["ok", "overloaded"]));
+}
+
+const QUOTA = { brokers: { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10" } };
+
 export const SCENARIOS: Scenarios = {
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
   "a distant client's adds keep their order in a move": {
     run: (cluster) => moveUnderLoad(cluster, 20, 150),
+  },
+  "each add over a quota gets its refusal": {
+    settings: QUOTA,
+    run: (cluster) => burstOverQuota(cluster, {}),
+  },
+  "without retries, adds over a quota are refused together": {
+    settings: QUOTA,
+    run: (cluster) => burstOverQuota(cluster, { attempts: 1 }),
   },
 };
 
