@@ -2,6 +2,7 @@
 // Rule: calls run together only if they all read, or are all on one stream. Calls of different
 // kinds also need a broker that lets none overtake a failed one. Any other call waits. Pure.
 
+import type { FelixError } from "../errors/felix_error.ts";
 import { Deque } from "../internal/deque.ts";
 
 /** The map of lanes is copied after at least this many deletions. */
@@ -63,6 +64,8 @@ class Lane<Call> {
   isBroken = false;
   /** The newest call at the last `overloaded` refusal; -1 once a later call has succeeded. */
   throttled = -1;
+  /** A refusal of a running call for want of a leader, and the newest call at that time. */
+  outage: { readonly error: FelixError; readonly newest: number } | null = null;
   /** A barrier that has let the calls pass, and takes a turn again before the next call. */
   passed: Barrier<Call> | null = null;
   isAdvancing = false;
@@ -157,6 +160,17 @@ export class KeyTurns<Call> {
   /** Notes that a call was refused for a quota or an overload. */
   throttled({ lane }: Turn<Call>): void {
     lane.throttled = lane.turns - 1;
+  }
+
+  /** Notes that a call was refused because its shard has no leader there. */
+  leaderless({ lane }: Turn<Call>, error: FelixError): void {
+    lane.outage = { error, newest: lane.turns - 1 };
+  }
+
+  /** The refusal that an add shares with the add before it, so that each ends by its own limits. */
+  sharedRefusal({ lane: { outage, boundary }, kind, number }: Turn<Call>): FelixError | null {
+    if (kind !== "add" || boundary !== null || outage === null) return null;
+    return number <= outage.newest ? outage.error : null;
   }
 
   /** Notes that a sent call has failed for its caller, and whether it may have taken effect. */
@@ -359,7 +373,7 @@ function continuesRun<Call>({ lane, kind }: Turn<Call>): boolean {
 function begin<Call>(turn: Turn<Call>): void {
   const { lane } = turn;
   if (lane.running === 0) {
-    lane.boundary = lane.stream = null;
+    lane.boundary = lane.stream = lane.outage = null;
     lane.isBroken = false;
   } else if (!continuesRun(turn)) lane.boundary = lane.last;
   turn.run = continuesRun(turn) ? lane.last!.run : turn.number;

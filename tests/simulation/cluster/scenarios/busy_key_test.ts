@@ -1,6 +1,6 @@
 // Calls arrive at a steady rate on one key, while its shard moves (spec/client.md §9, §12.3).
 // Rule: none fails, adds keep their order, and calls soon are as fast as before. Over a
-// quota, each add is stored or refused.
+// quota or without a leader, each add is stored or refused.
 
 import type { ReconnectPolicy } from "@felix/client";
 import { assertEquals, assertLess } from "@std/assert";
@@ -53,6 +53,20 @@ async function burstOverQuota(cluster: SimulatedCluster, reconnect: ReconnectPol
   assertEquals(new Set(outcomes), new Set(["ok", "overloaded"]));
 }
 
+async function burstWithoutLeader(cluster: SimulatedCluster) {
+  const [leader] = await create(cluster, "cache", "busy", { replication_factor: 1 });
+  await leader.stop();
+  await sleep(10_000);
+  for (const reconnect of [{}, { attempts: 3 }]) {
+    await using client = await cluster.connect({ reconnect });
+    const counters = client.counters("busy");
+    const add = () => counters.add("hits", 1, { timeoutMs: 2000 }).catch((error) => error.code);
+    await add();
+    const outcomes = await Promise.all(Array.from({ length: 100 }, add));
+    assertEquals(new Set(outcomes), new Set(["shard_unavailable"]));
+  }
+}
+
 const QUOTA = { brokers: { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10" } };
 
 export const SCENARIOS: Scenarios = {
@@ -60,6 +74,7 @@ export const SCENARIOS: Scenarios = {
   "a distant client's adds keep their order in a move": {
     run: (cluster) => moveUnderLoad(cluster, 20, 150),
   },
+  "each add to a shard without a leader gets its refusal": { run: burstWithoutLeader },
   "each add over a quota gets its refusal": {
     settings: QUOTA,
     run: (cluster) => burstOverQuota(cluster, {}),
