@@ -59,7 +59,7 @@ export interface Route<Query = unknown, Body = unknown> {
   readonly isEventStream?: true;
   /**
    * Marks a handler that changes nothing, and whose response has an unknown size. It waits for
-   * memory, and may be called twice.
+   * memory, and may be called twice. It holds that memory while it runs, so it must not long-poll.
    */
   readonly readsPayloads?: true;
   /** If set, a request with `Idempotency-Key` is refused, with this advice in the error. */

@@ -20,7 +20,7 @@ import {
   textOf,
 } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
-import { json, JsonText, NO_CONTENT, stringify } from "../reply.ts";
+import { json, JsonText, lengthOf, NO_CONTENT, stringify } from "../reply.ts";
 import { type Call, CALL_NAMES, FLAG, integer, query, type Route, route } from "../route.ts";
 import { WAIT_MS, WHOLE } from "../route.ts";
 
@@ -206,7 +206,6 @@ function newJobOf(
 const get = route({
   id: "getJob",
   method: "GET",
-  readsPayloads: true,
   path: `${JOBS}/{id}`,
   summary: "Get a job, or wait until it has finished",
   query: query({
@@ -225,7 +224,9 @@ const get = route({
         if (!isOver) throw error;
       });
     }
-    return json(200, jobOf(await job.info() ?? unknownJob(params["id"]!), encoding));
+    const read = async () => json(200, jobOf(await job.info() ?? unknownJob(job.id), encoding));
+    // Only now, so that an idle long poll holds no memory.
+    return await call.exchange.read(null, read, lengthOf);
   },
 });
 

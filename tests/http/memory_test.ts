@@ -35,3 +35,16 @@ Deno.test("near exhaustion, unread downloads hold back only large reads", async 
   assertEquals((await api(LARGE)).text.length, 8 * MIB);
   await poll(async () => await broker.metric(USED) === 0);
 });
+
+Deno.test("requests that wait for a job take no turn in the memory until it ends", async () => {
+  await using broker = await startBroker({ env: { FELIX_MEMORY_BYTES: `${64 * MIB}` } });
+  const api = apiOf(broker);
+  await api("POST queues/mail/jobs", { id: "a", data: 1 });
+  const polls = Array.from({ length: 5 }, () => api("GET queues/mail/jobs/a?waitMs=50000"));
+  const [{ receipt }] = (await api("POST queues/mail/claims", { max: 1 })).json;
+  const used = [];
+  for (let round = 0; round < 20; round++) used.push(await broker.metric(USED));
+  await api(`POST queues/mail/claims/${receipt}/complete`, { result: 2 });
+  for (const { json } of await Promise.all(polls)) assertEquals(json.result, 2);
+  assertEquals(Math.max(...used), 0);
+});
