@@ -59,7 +59,7 @@ export function headOf({ token }: DevBroker, line: string, ...fields: string[]):
 export class RawHttp implements Disposable {
   #text = "";
 
-  private constructor(readonly socket: Deno.Conn) {}
+  constructor(readonly socket: Deno.Conn) {}
 
   /** Connects over TLS, because the runtime's TLS server applies no backpressure by itself. */
   static async open({ port, ca }: DevBroker): Promise<RawHttp> {
