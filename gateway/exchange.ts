@@ -133,7 +133,8 @@ export class Exchange {
     await this.#memory.admit(bytes, async (limitBytes) => {
       const result = await read();
       const resultBytes = sizeOf(result);
-      if (resultBytes > limitBytes) return false;
+      // The result is in memory by now, and reading it again would double the work.
+      if (resultBytes > limitBytes && this.#memory.isNearExhaustion) return false;
       this.#charge(resultBytes);
       kept = { result };
       return true;

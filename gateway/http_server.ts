@@ -23,6 +23,7 @@ const WRITE_BYTES = 256 * 1024;
 const MAX_UNPARSED_BYTES = 1024 * 1024;
 const MAX_PIPELINED = 16;
 const UNCOUNTED: ConnectionMemory = {
+  isNearExhaustion: false,
   charge() {},
   moved() {},
   admit: (_, fetch) => fetch(Infinity),

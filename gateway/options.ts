@@ -25,14 +25,16 @@ export interface CallerRules {
 
 /** One connection's account in the hosting broker's memory for responses. */
 export interface ConnectionMemory {
+  /** Whether the broker has no memory left for large responses. */
+  readonly isNearExhaustion: boolean;
   /** Counts bytes that the socket has yet to take; negative once it has taken them. */
   charge(bytes: number): void;
   /** Notes that the socket has taken bytes. */
   moved(): void;
   /**
    * Runs a read of about `bytes`, or with `null` of unknown size, in its turn. `fetch` resolves to
-   * whether its result was within `limitBytes`; if not, it must keep nothing, and is called again.
-   * Resolves to `false` if the read is refused.
+   * whether it has kept its result; if not, it is called again. Near exhaustion it must keep none
+   * above `limitBytes`. Resolves to `false` if the read is refused.
    */
   admit(bytes: number | null, fetch: (limitBytes: number) => Promise<boolean>): Promise<boolean>;
   /** Frees all that is counted, and refuses a waiting read. */

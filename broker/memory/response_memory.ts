@@ -6,21 +6,28 @@ import { MAX_PAGE_BYTES } from "../core/mod.ts";
 import { emptyHold, type Hold, LARGE_BYTES, SendAccount, SMALL_BYTES } from "./send_memory.ts";
 import type { SendMemory } from "./send_memory.ts";
 
-/** How long a large read that has found the process near exhaustion waits for its next turn. */
+/** How often a waiting read checks whether the process is near exhaustion. */
 const RETRY_MS = 100;
 
 export class ResponseMemory {
   readonly #sending: SendMemory;
   readonly #maxWaitMs: number;
+  readonly #isRefusalError: boolean;
   readonly #hold: Hold = emptyHold(new SendAccount());
   #bytes = 0;
   /** Ends the wait of the latest read. A connection has one read at a time. */
   #wait: AbortController | undefined;
   #isClosed = false;
 
-  constructor(sending: SendMemory, maxWaitMs: number) {
+  /** If the client sees a refusal as an error, a read is given up only near exhaustion. */
+  constructor(sending: SendMemory, maxWaitMs: number, { isRefusalError = false } = {}) {
     this.#sending = sending;
     this.#maxWaitMs = maxWaitMs;
+    this.#isRefusalError = isRefusalError;
+  }
+
+  get isNearExhaustion(): boolean {
+    return this.#sending.isNearExhaustion;
   }
 
   /** Counts bytes that the socket has yet to take; negative once it has taken them. */
@@ -37,8 +44,8 @@ export class ResponseMemory {
 
   /**
    * Runs a read of about `bytes`, or with `null` of unknown size, in its turn. `fetch` resolves to
-   * whether its result was within `limitBytes`; if not, it must keep nothing, and is called again.
-   * Resolves to `false` if the read was given up.
+   * whether it has kept its result; if not, it is called again. Near exhaustion it must keep none
+   * above `limitBytes`. Resolves to `false` if the read was given up.
    */
   async admit(
     bytes: number | null,
@@ -48,7 +55,11 @@ export class ResponseMemory {
     if (this.#isClosed) return false;
     const wait = new AbortController();
     this.#wait = wait;
-    const timer = setTimeout(() => wait.abort(), this.#maxWaitMs);
+    const giveUp = (): void => {
+      if (!this.#isRefusalError || this.isNearExhaustion) wait.abort();
+      else timer = setTimeout(giveUp, RETRY_MS);
+    };
+    let timer = setTimeout(giveUp, this.#maxWaitMs);
     let mayBeSmall = bytes === null || bytes <= SMALL_BYTES;
     let isRead = false;
     const readIfSmall = async (): Promise<boolean> => {
@@ -57,7 +68,7 @@ export class ResponseMemory {
       return isRead;
     };
     const read = async (): Promise<void> => {
-      if (!this.#sending.isNearExhaustion) isRead = await fetch(Infinity);
+      if (!this.isNearExhaustion) isRead = await fetch(Infinity);
       else if (mayBeSmall) await readIfSmall();
     };
     try {

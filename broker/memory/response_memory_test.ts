@@ -82,3 +82,23 @@ Deno.test("a waiting read starts when memory is freed, unless its connection end
   assertEquals(await Promise.all(reads), [false, true]);
   assertEquals([scene.limits, scene.sending.usedBytes], [[Infinity], 0]);
 });
+
+Deno.test("a refusal that is an error comes only near exhaustion", async () => {
+  using _clock = new VirtualClock();
+  using scene = sceneOf(6, true);
+  const read = () => {
+    const memory = new ResponseMemory(scene.sending, WAIT_MS, { isRefusalError: true });
+    return scene.read(MIB, MIB, memory);
+  };
+  const patient = read();
+  assertEquals(await scene.read(MIB, MIB), false);
+  await pass(WAIT_MS);
+  scene.holder.charge(-6 * MIB);
+  assertEquals(await patient, true);
+
+  scene.holder.charge(6 * MIB);
+  const refused = read();
+  await pass(2 * WAIT_MS);
+  scene.holder.charge(14 * MIB);
+  assertEquals(await refused, false);
+});

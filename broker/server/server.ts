@@ -87,7 +87,7 @@ export interface RunningBroker {
 const SWEEP_MS = 1000;
 /** One of this many sweeps frees the memory that idle shards hold. */
 const TIDY_SWEEPS = 10;
-/** How long a read of the HTTP API may wait for memory before it is refused. */
+/** How long a read of the HTTP API may wait for memory before it can be refused. */
 const HTTP_MEMORY_WAIT_MS = 10_000;
 /**
  * How long the server must be idle to count as drained, and how long written bytes then get to
@@ -294,7 +294,8 @@ class BrokerServer implements RunningBroker {
       namesLogs: () => this.#context.cluster?.features?.has(HTTP_LOG_IDS) ?? true,
       hasJobTerms: () => writes(this.#context, "deno_job_terms"),
       rulesOf: (tenant, token) => callerRules(this.#context, tenant, token),
-      openMemory: () => new ResponseMemory(this.#context.sending, HTTP_MEMORY_WAIT_MS),
+      openMemory: () =>
+        new ResponseMemory(this.#context.sending, HTTP_MEMORY_WAIT_MS, { isRefusalError: true }),
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
       maxSubscriptions: settings.maxSubscriptionsPerConn,
