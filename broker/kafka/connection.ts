@@ -29,8 +29,10 @@ const MAX_OWED = 256;
 const IDLE_MS = 600_000;
 /** Timeout for the client to read one write. */
 const WRITE_MS = 120_000;
-/** How long a fetch may wait for memory; well within the request timeouts of clients. */
+/** How long a fetch may wait for memory near exhaustion. */
 const MEMORY_WAIT_MS = 5000;
+/** How long it may wait otherwise; within the request timeouts of clients. */
+const MAX_MEMORY_WAIT_MS = 20_000;
 
 /** A response slot, queued in request order; its chunks are `null` until it is ready. */
 interface Owed {
@@ -80,7 +82,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.remoteHost = socket.remoteHost;
     this.localHost = socket.localHost;
     this.budget = kafka.broker.pipeline.createBudget();
-    this.memory = new ResponseMemory(kafka.broker.sending, MEMORY_WAIT_MS);
+    this.memory = new ResponseMemory(kafka.broker.sending, MEMORY_WAIT_MS, MAX_MEMORY_WAIT_MS);
     this.readAhead = new ReadAhead(kafka);
     this.#activeMs = kafka.broker.nowMs();
   }

@@ -11,19 +11,19 @@ const RETRY_MS = 100;
 
 export class ResponseMemory {
   readonly #sending: SendMemory;
+  readonly #waitMs: number;
   readonly #maxWaitMs: number;
-  readonly #isRefusalError: boolean;
   readonly #hold: Hold = emptyHold(new SendAccount());
   #bytes = 0;
   /** Ends the wait of the latest read. A connection has one read at a time. */
   #wait: AbortController | undefined;
   #isClosed = false;
 
-  /** If the client sees a refusal as an error, a read is given up only near exhaustion. */
-  constructor(sending: SendMemory, maxWaitMs: number, { isRefusalError = false } = {}) {
+  /** A read is given up after `waitMs` near exhaustion, and otherwise after `maxWaitMs`. */
+  constructor(sending: SendMemory, waitMs: number, maxWaitMs = Infinity) {
     this.#sending = sending;
+    this.#waitMs = waitMs;
     this.#maxWaitMs = maxWaitMs;
-    this.#isRefusalError = isRefusalError;
   }
 
   get isNearExhaustion(): boolean {
@@ -55,11 +55,12 @@ export class ResponseMemory {
     if (this.#isClosed) return false;
     const wait = new AbortController();
     this.#wait = wait;
+    const dueMs = performance.now() + this.#maxWaitMs;
     const giveUp = (): void => {
-      if (!this.#isRefusalError || this.isNearExhaustion) wait.abort();
+      if (this.isNearExhaustion || performance.now() >= dueMs) wait.abort();
       else timer = setTimeout(giveUp, RETRY_MS);
     };
-    let timer = setTimeout(giveUp, this.#maxWaitMs);
+    let timer = setTimeout(giveUp, this.#waitMs);
     let mayBeSmall = bytes === null || bytes <= SMALL_BYTES;
     let isRead = false;
     const readIfSmall = async (): Promise<boolean> => {

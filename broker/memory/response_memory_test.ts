@@ -83,21 +83,19 @@ Deno.test("a waiting read starts when memory is freed, unless its connection end
   assertEquals([scene.limits, scene.sending.usedBytes], [[Infinity], 0]);
 });
 
-Deno.test("a refusal that is an error comes only near exhaustion", async () => {
+Deno.test("a read is given up only near exhaustion, or after its longest wait", async () => {
   using _clock = new VirtualClock();
   using scene = sceneOf(6, true);
-  const read = () => {
-    const memory = new ResponseMemory(scene.sending, WAIT_MS, { isRefusalError: true });
-    return scene.read(MIB, MIB, memory);
-  };
-  const patient = read();
-  assertEquals(await scene.read(MIB, MIB), false);
-  await pass(WAIT_MS);
+  const patient = scene.read(MIB, MIB);
+  const startMs = performance.now();
+  const limited = new ResponseMemory(scene.sending, WAIT_MS, 2 * WAIT_MS);
+  assertEquals(await scene.read(MIB, MIB, limited), false);
+  assertEquals(Math.floor((performance.now() - startMs) / WAIT_MS), 2);
   scene.holder.charge(-6 * MIB);
   assertEquals(await patient, true);
 
   scene.holder.charge(6 * MIB);
-  const refused = read();
+  const refused = scene.read(MIB, MIB);
   await pass(2 * WAIT_MS);
   scene.holder.charge(14 * MIB);
   assertEquals(await refused, false);

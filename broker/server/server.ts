@@ -294,8 +294,7 @@ class BrokerServer implements RunningBroker {
       namesLogs: () => this.#context.cluster?.features?.has(HTTP_LOG_IDS) ?? true,
       hasJobTerms: () => writes(this.#context, "deno_job_terms"),
       rulesOf: (tenant, token) => callerRules(this.#context, tenant, token),
-      openMemory: () =>
-        new ResponseMemory(this.#context.sending, HTTP_MEMORY_WAIT_MS, { isRefusalError: true }),
+      openMemory: () => new ResponseMemory(this.#context.sending, HTTP_MEMORY_WAIT_MS),
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
       maxSubscriptions: settings.maxSubscriptionsPerConn,
