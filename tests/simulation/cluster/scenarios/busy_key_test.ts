@@ -70,6 +70,23 @@ async function burstWithoutLeader(cluster: SimulatedCluster) {
 const QUOTA = { brokers: { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10" } };
 
 export const SCENARIOS: Scenarios = {
+  "a touch delays no read of another key": {
+    profile: { syncMs: 200 },
+    async run(cluster) {
+      await create(cluster, "cache", "sessions");
+      await using client = await cluster.connect();
+      const cache = client.cache("sessions");
+      await Promise.all([cache.put("session", "v"), cache.put("other", "v")]);
+      await cache.touch("session", { ttlMs: null });
+      await sleep(1000);
+      await cache.get("other");
+      const touched = cache.touch("session", { ttlMs: 60_000 });
+      const startMs = performance.now();
+      await cache.get("other");
+      assertLess(performance.now() - startMs, 90);
+      await touched;
+    },
+  },
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
   "a distant client's adds keep their order in a move": {
     run: (cluster) => moveUnderLoad(cluster, 20, 150),
