@@ -17,6 +17,7 @@ import { json, lengthOf, NO_CONTENT, type Reply } from "./reply.ts";
 import { bodyOf, queryOf, type Route } from "./route.ts";
 import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
+import { SmallCaches } from "./small_caches.ts";
 
 const SWEEP_MS = 1000;
 /**
@@ -67,6 +68,7 @@ export class Gateway {
    * Caches each connection's last routing result; producers and workers repeat one request line.
    */
   readonly #lastMatch = new WeakMap<Link, Match>();
+  readonly #smallCaches = new SmallCaches();
   #document: Reply | undefined;
   #isDraining = false;
 
@@ -275,6 +277,7 @@ export class Gateway {
       header,
       signal,
       exchange,
+      smallCaches: this.#smallCaches,
     };
     if (!route.readsPayloads) return await route.handle(call);
     return await exchange.read(null, () => route.handle(call), lengthOf);

@@ -4,6 +4,7 @@ import type { FelixClient, NamespaceView } from "@felix/client";
 import { z } from "zod";
 import { parseBody } from "./content.ts";
 import type { Exchange } from "./exchange.ts";
+import type { SmallCaches } from "./small_caches.ts";
 import type { CallerRules } from "./options.ts";
 import { invalid } from "./problem.ts";
 import type { Reply } from "./reply.ts";
@@ -27,6 +28,7 @@ export interface Call<Query = unknown, Body = unknown> {
   readonly hasJobTerms: boolean;
   /** Admits the reads of a handler whose route lacks `readsPayloads`. */
   readonly exchange: Pick<Exchange, "read">;
+  readonly smallCaches: SmallCaches;
   /** The hosting broker's rules for the token that the caller's client connected with. */
   readonly rules: CallerRules | null;
   /** The hosting broker's rules for the caller's current token, if it has any. */
