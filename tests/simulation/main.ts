@@ -31,7 +31,8 @@ if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
 
 /** Ends the command without a stack trace if `error` is about a flag. */
 function refuseFlag(error: unknown): never {
-  if (!(error instanceof RangeError)) throw error;
+  const isUnknownFlag = error instanceof TypeError && "code" in error;
+  if (!(error instanceof RangeError) && !isUnknownFlag) throw error;
   console.error(error.message);
   Deno.exit(2);
 }
