@@ -28,6 +28,7 @@ async function startFar(durable = true) {
   const client = stack.use(await connectTo(broker, { transport }));
   const cache = client.cache("wide");
   await cache.put("k", "old");
+  await cache.touch("k", { ttlMs: null });
   const owned = stack.move();
   return {
     client,
