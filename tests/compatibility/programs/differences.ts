@@ -14,55 +14,26 @@ export interface Difference {
 }
 
 export const DIFFERENCES: readonly Difference[] = [
-  {
-    release: "ff2336a",
-    suite: "interop",
-    test: "what is not built is refused before any effect",
-    isInClient: true,
-    why: "It expects the refusal of later children and of options for failed ones, which now work.",
-  },
-  {
-    release: "ff2336a",
-    suite: "interop",
-    test: "the backend reads or refuses every parameter of BullMQ's interface",
-    why: "It reads the backend's source, and expects the refusal of `moveToWaitingChildren`.",
-  },
-  {
-    release: "ff2336a",
-    test: "invalid or excess steps fail the job with a typed error",
-    isInClient: true,
-    why: "Its example of an invalid result is a bigint, which a step may now return.",
-  },
   ...[
-    "a refused add neither fails nor reorders the other adds of its request",
-    "delayed jobs over the memory limit are refused; metrics show pending jobs",
+    "a job with an unstorable result completes, but result() rejects",
+    "the CLI lists, drains and promotes jobs, and shows job details",
   ].map((test) => ({
-    release: "ff2336a",
+    release: "df9b334",
     test,
-    why: "It fills the job memory at 350 bytes for each delayed job, which now takes 150.",
+    isInClient: true as const,
+    why: "Its example of a lost result is a bigint, which is now stored as text.",
   })),
-  ...["ff2336a", "df9b334"].flatMap((release) =>
-    [
-      "a job with an unstorable result completes, but result() rejects",
-      "the CLI lists, drains and promotes jobs, and shows job details",
-    ].map((test) => ({
-      release,
-      test,
-      isInClient: true as const,
-      why: "Its example of a lost result is a bigint, which is now stored as text.",
-    }))
-  ),
   {
     release: "df9b334",
     test: "ordered and filtered groups ... reports",
     isInClient: true,
     why: "It lists every member of a blocking record, which has gained `error`.",
   },
-  {
-    release: "df9b334",
+  ...["df9b334", "9825f81"].map((release) => ({
+    release,
     test: "every request is served to exactly the tokens that the guide names",
     why: "It expects a row for every request of today's protocol, which has gained one.",
-  },
+  })),
   {
     release: "df9b334",
     suite: "interop",
