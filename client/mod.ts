@@ -33,7 +33,7 @@ export type {
   NamespaceView,
   StreamHandleOptions,
 } from "./client_types.ts";
-export type { ValueOptions } from "./typed/handle_source.ts";
+export type { HandleSource, ValueOptions } from "./typed/handle_source.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
 export type {
   CacheClearOptions,

@@ -40,6 +40,8 @@ interface Exported {
   readonly inherited: readonly InheritedMethod[];
 }
 
+const SIGNATURE_TAG = /\s*@signature /;
+
 /** An overload from a base interface, whose doc comment has a simpler `@signature` for readers. */
 interface InheritedMethod {
   readonly name: string;
@@ -99,7 +101,7 @@ function inheritedMethods(
   const declaration = checker.getTypeAtLocation(base).getSymbol()?.declarations?.[0];
   if (declaration === undefined || !ts.isInterfaceDeclaration(declaration)) return [];
   return declaration.members.flatMap((member) => {
-    const [comment = "", tagged] = commentOf(member).split(/\s*@signature /);
+    const [comment = "", tagged] = commentOf(member).split(SIGNATURE_TAG);
     if (tagged === undefined) return [];
     let signature = tagged;
     for (const [at, parameter] of (declaration.typeParameters ?? []).entries()) {
@@ -125,7 +127,10 @@ function section({ name, entry, nodes, inherited }: Exported): string[] {
     const methods = Map.groupBy(members.filter(isMethod), (member) => member.name?.getText());
     for (const [method = "constructor", overloads] of methods) {
       parts.push(`### ${name}.${method}`);
-      for (const each of overloads) parts.push(code(signatureOf(each)), commentOf(each));
+      for (const each of overloads) {
+        const [comment = "", signature = signatureOf(each)] = commentOf(each).split(SIGNATURE_TAG);
+        parts.push(code(signature), comment);
+      }
     }
   }
   return parts.filter((part) => part !== "");
