@@ -51,6 +51,17 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "recovery: a busy counter follows its leader": {
     plan: { ...USUAL, kinds: ["count"], rate: 400 },
   },
+  "recovery: a distant producer with a short timeout outlives a drain": {
+    plan: {
+      ...USUAL,
+      kinds: ["producer"],
+      rate: 400,
+      roundTripMs: 150,
+      deadline: 5,
+      disturbance: "drain",
+    },
+    known: { violation: /^recovery of producer/, affects: ({ deadline }) => deadline <= 5 },
+  },
   "order: publishes keep their order in a move": {
     plan: { ...USUAL, rate: 400 },
   },

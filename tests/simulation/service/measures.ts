@@ -57,14 +57,14 @@ export function overtakers(samples: readonly Sample[]): Sample[] {
 
 /**
  * The reads, of `samples` in call order, that returned neither the last successful put before them
- * nor an earlier put whose outcome is unknown, which may take effect at any time.
+ * nor a put whose outcome is unknown. Such a put may take effect late, or before a repeated read.
  */
 export function wrongReads(samples: readonly Sample[]): Sample[] {
   const latest = new Map<string, number>();
-  const unknown = new Set<number>();
+  const inDoubt = samples.filter(({ kind, error }) => kind === "put" && error?.outcomeUnknown);
+  const unknown = new Set(inDoubt.map(({ number }) => number));
   return samples.filter(({ kind, key, number, error, readFrom }) => {
     if (kind === "put" && error === undefined) latest.set(key, number);
-    if (kind === "put" && error?.outcomeUnknown) unknown.add(number);
     return readFrom !== undefined && readFrom !== (latest.get(key) ?? 0) && !unknown.has(readFrom);
   });
 }

@@ -27,13 +27,14 @@ Deno.test("positions must rise within a sequence, but not across sequences", () 
   assertEquals(numbers(overtakers(calls)), [5, 6]);
 });
 
-Deno.test("a read sees the last put, or an earlier one whose outcome is unknown", () => {
+Deno.test("a read sees the last put, or one whose outcome is unknown", () => {
   const failed = (outcomeUnknown: boolean) =>
     ({ kind: "put", error: { name: "", outcomeUnknown } }) as const;
   const puts = [{ kind: "put" } as const, failed(true), { kind: "put" } as const, failed(false)];
   const isWrong = (readFrom: number) =>
     wrongReads(samples(...puts, { readFrom }, { kind: "put" })).length > 0;
   assertEquals([0, 1, 2, 3, 4, 6].map(isWrong), [true, true, false, false, true, true]);
+  assertEquals(wrongReads(samples({ readFrom: 2 }, failed(true))), []);
   assertEquals(wrongReads(samples(...puts, { key: "b", readFrom: 0 })), []);
 });
 
