@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import { groupTest } from "../../core/queue/testing/group_fixture.ts";
 import { describeSettings } from "./group_settings.ts";
 
-groupTest("a client before 0.8.0 is told only of records that have failed", 2, async (world) => {
+groupTest("a client before 0.8.0 sees only the records that have failed", 2, async (world) => {
   async function blockingFor(privateFeatures: number) {
     const { blocked, blocking } = await describeSettings(world.group(), { privateFeatures });
     return [blocked, blocking];
