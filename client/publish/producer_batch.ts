@@ -15,6 +15,9 @@ export interface BatchContent extends FrameContent, CallWork {
   readonly budgetBytes: number;
 }
 
+/** The batches that are sent as one, under one sequence number. */
+export type ProducerFrame = [ProducerBatch, ...ProducerBatch[]];
+
 export class ProducerBatch implements BudgetWaiter {
   readonly call: Call<BatchContent, PublishResult>;
   /** The batch's sequence number on its shard; `null` until it is first sent. */
@@ -40,6 +43,14 @@ export class ProducerBatch implements BudgetWaiter {
 
   get budgetBytes(): number {
     return this.content.budgetBytes;
+  }
+
+  /** Whether `next` can be sent in the same frame. A refusal of one must also apply to the other. */
+  canJoin({ content: next }: ProducerBatch): boolean {
+    const { key, shard, blocks } = this.content;
+    if (blocks !== null || next.blocks !== null || shard !== next.shard) return false;
+    if (key === null || next.key === null) return key === next.key;
+    return key.length === next.key.length && key.every((byte, at) => byte === next.key![at]);
   }
 
   /** Resolves the caller's promise. */

@@ -1,7 +1,7 @@
 // One producer's ordered batches for one shard. A batch gets its sequence number when first sent;
 // after any failure, all unacknowledged batches are resent in order with the same numbers. A batch
-// reported as rejected is never resent; one reported as in doubt is retained (spec/client.md §6,
-// §12.5).
+// reported as rejected is never resent; one reported as in doubt is retained. Batches that wait for
+// the last place in the largest window share it (spec/client.md §6, §12.5).
 
 import type { ByteBudget } from "../internal/byte_budget.ts";
 import { Deque } from "../internal/deque.ts";
@@ -19,8 +19,8 @@ import { nextAttempt, nextHop } from "../routing/next_attempt.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { startTimeout } from "../internal/timeout.ts";
-import type { ProducerBatch } from "./producer_batch.ts";
-import { ProducerStream } from "./producer_stream.ts";
+import type { ProducerBatch, ProducerFrame } from "./producer_batch.ts";
+import { MAX_WINDOW, ProducerStream } from "./producer_stream.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
 import { shedTrace } from "./publish_frame.ts";
@@ -60,10 +60,10 @@ export class ProducerShard implements RetryState {
    */
   #isSpent = false;
   /**
-   * Batches that have sequence numbers, oldest first; the first ones are those in flight on the
+   * Frames that have sequence numbers, oldest first; the first ones are those in flight on the
    * stream.
    */
-  readonly #numbered: ProducerBatch[] = [];
+  readonly #numbered: ProducerFrame[] = [];
   readonly #waiting: Deque<ProducerBatch> = new Deque();
   #stream: ProducerStream | null = null;
   #viaOwner = false;
@@ -85,7 +85,7 @@ export class ProducerShard implements RetryState {
 
   /** Batches that are held for resending although their callers were told "outcome unknown". */
   get inDoubt(): number {
-    return this.#numbered.filter(({ call }) => call.isDone).length;
+    return this.#numbered.flat().filter(({ call }) => call.isDone).length;
   }
 
   /** Queues a batch that already holds its byte budget. */
@@ -116,7 +116,7 @@ export class ProducerShard implements RetryState {
     this.#ended = true;
     this.#stopRetry?.();
     this.#leaveStream();
-    const all = [...this.#numbered.splice(0), ...this.#waiting.takeAll()];
+    const all = [...this.#numbered.splice(0).flat(), ...this.#waiting.takeAll()];
     for (const batch of all) {
       batch.abandon(error);
       this.#host.budget.release(batch.budgetBytes);
@@ -131,7 +131,7 @@ export class ProducerShard implements RetryState {
     await stream?.finish();
   }
 
-  answered(batch: ProducerBatch, answer: PublishAnswer, stream: ProducerStream): void {
+  answered(frame: ProducerFrame, answer: PublishAnswer, stream: ProducerStream): void {
     const { counters } = this.#host.core;
     const { refusal, refused } = answer;
     if (refusal === undefined) {
@@ -139,19 +139,24 @@ export class ProducerShard implements RetryState {
       this.attempts = 0;
       this.#visited.length = 0;
       this.notFoundSinceMs = 0;
-      counters.publish.acked++;
-      this.#host.budget.release(batch.budgetBytes);
-      batch.succeed(answer.offset, this.#shard, stream.broker);
+      let { offset } = answer;
+      for (const batch of frame) {
+        counters.publish.acked++;
+        this.#host.budget.release(batch.budgetBytes);
+        batch.succeed(offset, this.#shard, stream.broker);
+        if (offset !== null) offset += BigInt(batch.content.payloads.length);
+      }
       this.#notifyIdle();
       return this.#pump();
     }
+    const [batch] = frame;
     const { broker } = stream;
     this.#leaveStream();
     const { resource } = this;
     const init = { operation: "publish", resource, broker, attempts: batch.call.attempts };
     if (refused === undefined) {
       const error = errorFromRefusal(refusal, init);
-      batch.call.attemptFailed(error);
+      for (const { call } of frame) call.attemptFailed(error);
       if (shedTrace(batch.content, refusal)) return this.#pump();
       if (refusal.code === "stale_width") {
         // Stop the producer: its sequence numbers are per shard, and the shard count has changed.
@@ -160,7 +165,7 @@ export class ProducerShard implements RetryState {
       }
       return this.#failed(error);
     }
-    batch.call.notApplied();
+    for (const { call } of frame) call.notApplied();
     this.#refused(refused, { ...init, message: refusal.message });
   }
 
@@ -185,7 +190,7 @@ export class ProducerShard implements RetryState {
       return this.#host.stop(new ProducerError("producer_stopped", init));
     }
     // A shard writes batches in order, so only the oldest one can tell whether any was written.
-    const isUnwritten = this.#numbered[0]!.call.inDoubt === 0;
+    const isUnwritten = this.#numbered[0]![0].call.inDoubt === 0;
     if (reason === "unknown_producer" && this.#host.reinitialises && isUnwritten) {
       // Continue under a new producer id, which is safe because the broker wrote none of these
       // batches. The old id is unusable: the broker now accepts only sequence 0 for it.
@@ -201,7 +206,7 @@ export class ProducerShard implements RetryState {
       this.#producerId = await this.#host.newId();
       this.#isSpent = false;
       this.#nextSequence = 0n;
-      for (const batch of this.#numbered) batch.sequence = this.#nextSequence++;
+      for (const frame of this.#numbered) this.#number(frame);
       this.#opening = false;
       this.#pump();
     } catch (error) {
@@ -230,7 +235,7 @@ export class ProducerShard implements RetryState {
     const { core, routes } = this.#host;
     this.#visited.length = 0;
     if (this.attempts++ === 0) this.startedMs = monotonicMs();
-    this.deadlineMs = [...this.#numbered, ...this.#waiting]
+    this.deadlineMs = [...this.#numbered.flat(), ...this.#waiting]
       .reduce((ms, { call }) => call.isDone ? ms : Math.max(ms, call.deadlineMs), 0) || Infinity;
     const ledShard = this.#viaOwner ? this.#shard : null;
     const next = nextAttempt(core, this, { routes, route: this.#scope.route, ledShard }, error);
@@ -247,8 +252,8 @@ export class ProducerShard implements RetryState {
   #giveUp(error: FelixError): void {
     this.attempts = 0;
     this.notFoundSinceMs = 0;
-    const oldest = this.#numbered[0]?.call;
-    if (oldest !== undefined && (oldest.inDoubt > 0 || oldest.isDone)) this.#keep(error);
+    const oldest = this.#numbered[0] ?? [];
+    if (oldest.some(({ call }) => call.inDoubt > 0 || call.isDone)) this.#keep(error);
     else this.#drop(error);
   }
 
@@ -258,7 +263,7 @@ export class ProducerShard implements RetryState {
    */
   #keep(error: FelixError): void {
     const { counters } = this.#host.core;
-    for (const batch of this.#numbered) {
+    for (const batch of this.#numbered.flat()) {
       counters.publish.outcomeUnknown++;
       batch.call.fail(error);
     }
@@ -279,11 +284,11 @@ export class ProducerShard implements RetryState {
    * numbers only in order.
    */
   #drop(error: FelixError): void {
-    const batches = this.#numbered.splice(0);
+    const batches = this.#numbered.splice(0).flat();
     if (batches.length === 1) this.#nextSequence = batches[0]!.sequence!;
     else if (batches.length > 1) this.#isSpent = true;
     for (const batch of batches) {
-      if (batch.call.isDone) this.#numbered.push(batch);
+      if (batch.call.isDone) this.#numbered.push([batch]);
       else this.#refuse(batch, error);
     }
     this.#dropWaiting(error);
@@ -321,17 +326,40 @@ export class ProducerShard implements RetryState {
           this.#notifyIdle();
           continue;
         }
-        next.call.isRetained = true;
-        next.sequence = this.#nextSequence++;
-        this.#numbered.push(next);
+        const frame: ProducerFrame = [next];
+        if (at === MAX_WINDOW - 1) this.#fill(frame, stream.joinedBytes);
+        this.#number(frame);
+        this.#numbered.push(frame);
       }
-      const batch = this.#numbered[at]!;
-      const error = stream.unserved(batch);
+      const frame = this.#numbered[at]!;
+      const error = stream.unserved(frame[0]);
       // If the broker lacks a feature that this batch needs, fail the batch only once all earlier
       // ones are answered, so that outcomes stay in order.
       if (error !== null) return at === 0 ? this.#giveUp(error) : undefined;
-      stream.send(batch, this.#producerId);
+      stream.send(frame, this.#producerId);
     }
+  }
+
+  /**
+   * Adds the waiting batches that fit. Otherwise a shard would take at most `MAX_WINDOW` calls in a
+   * round trip, and a backlog of small calls might never clear.
+   */
+  #fill(frame: ProducerFrame, maxBytes: number): void {
+    let bytes = frame[0].budgetBytes;
+    for (let next = this.#waiting.peek(); next !== undefined; next = this.#waiting.peek()) {
+      bytes += next.budgetBytes;
+      if (bytes > maxBytes || !frame[0].canJoin(next)) return;
+      this.#waiting.shift();
+      frame.push(next);
+    }
+  }
+
+  #number(frame: ProducerFrame): void {
+    for (const batch of frame) {
+      batch.call.isRetained = true;
+      batch.sequence = this.#nextSequence;
+    }
+    this.#nextSequence++;
   }
 
   async #open(leader?: Broker): Promise<void> {

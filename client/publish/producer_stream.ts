@@ -9,7 +9,7 @@ import type { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
-import type { ProducerBatch } from "./producer_batch.ts";
+import type { ProducerBatch, ProducerFrame } from "./producer_batch.ts";
 import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
@@ -18,11 +18,12 @@ import { blocksMember } from "./record_blocks.ts";
 
 /** Batches per producer that a shard remembers for deduplication. */
 export const MAX_WINDOW = 64;
+const JOINED_BYTES = 64 * 1024;
 
 /** Callbacks through which a producer's transport stream reports responses and its own end. */
 export interface ProducerStreamUser {
-  /** The oldest pending batch got its response. */
-  answered(batch: ProducerBatch, answer: PublishAnswer, stream: ProducerStream): void;
+  /** The oldest pending frame got its response. */
+  answered(frame: ProducerFrame, answer: PublishAnswer, stream: ProducerStream): void;
   /** The stream has ended; unacknowledged batches may have been written. */
   lost(cause: unknown, stream: ProducerStream): void;
 }
@@ -30,10 +31,10 @@ export interface ProducerStreamUser {
 export class ProducerStream implements ChannelUser {
   /** Address of the stream's broker. */
   readonly broker: string;
-  /** Maximum unacknowledged batches. */
+  /** Maximum unacknowledged frames. */
   readonly window: number;
-  /** Batches that were sent and not yet acknowledged, in order. */
-  readonly unanswered: ProducerBatch[] = [];
+  /** Frames that were sent and not yet acknowledged, in order. */
+  readonly unanswered: ProducerFrame[] = [];
   readonly #channel: Channel;
   readonly #scope: PublishScope;
   readonly #user: ProducerStreamUser;
@@ -71,10 +72,10 @@ export class ProducerStream implements ChannelUser {
     const granted = serves(negotiated, "publishPipeline") ? negotiated.publishWindow : 0;
     this.window = Math.max(1, Math.min(limits.window, granted, MAX_WINDOW));
     channel.user = this;
-    channel.oldestSentMs = () => this.unanswered[0]?.call.sentMs;
+    channel.oldestSentMs = () => this.unanswered[0]?.[0].call.sentMs;
   }
 
-  /** Whether one more batch may be sent. */
+  /** Whether one more frame may be sent. */
   get hasCapacity(): boolean {
     return !this.#left && this.#channel.writable && this.unanswered.length < this.window;
   }
@@ -100,13 +101,24 @@ export class ProducerStream implements ChannelUser {
     return errorFromRefusal({ message, code: "limit_exceeded", retry: "fatal" }, about);
   }
 
-  /** Sends a batch that already has its sequence number. */
-  send(batch: ProducerBatch, producerId: bigint): void {
-    const { content: { payloads, key, shard } } = batch;
+  /** The most bytes that a frame of several batches may have. */
+  get joinedBytes(): number {
+    return Math.min(JOINED_BYTES, this.#channel.negotiated?.maxFrameBytes ?? Infinity);
+  }
+
+  /** Sends a frame that already has its sequence number. */
+  send(frame: ProducerFrame, producerId: bigint): void {
+    const [batch] = frame;
+    const { key, shard } = batch.content;
+    const payloads = frame.length === 1
+      ? batch.content.payloads
+      : frame.flatMap(({ content }) => content.payloads);
     const { out } = this.#channel;
     const sequence = batch.sequence!;
-    batch.call.attempts++;
-    batch.call.sent();
+    for (const { call } of frame) {
+      call.attempts++;
+      call.sent();
+    }
     batch.call.sentMs = monotonicMs();
     batch.call.requestId = this.#nextId++;
     if (key !== null) this.#shardCount?.declare(out, this.#scope);
@@ -131,7 +143,7 @@ export class ProducerStream implements ChannelUser {
         sequence,
       }, out);
     }
-    this.unanswered.push(batch);
+    this.unanswered.push(frame);
     if (this.unanswered.length === 1) this.#watch();
     this.#channel.flushSoon();
   }
@@ -153,8 +165,8 @@ export class ProducerStream implements ChannelUser {
 
   onFrame(flags: number, payload: Uint8Array): void {
     const answer = readAnswer(flags, payload, this.broker);
-    const batch = this.unanswered[0];
-    if (batch === undefined || batch.call.requestId !== answer.id) {
+    const frame = this.unanswered[0];
+    if (frame === undefined || frame[0].call.requestId !== answer.id) {
       throw new ProtocolError({
         message: `out-of-order response to publish ${answer.id}`,
         operation: "publish",
@@ -163,7 +175,7 @@ export class ProducerStream implements ChannelUser {
     }
     this.unanswered.shift();
     if (this.unanswered.length === 0) this.#stopStallTimer?.();
-    this.#user.answered(batch, answer, this);
+    this.#user.answered(frame, answer, this);
   }
 
   onEnd(cause: unknown): void {
@@ -179,7 +191,7 @@ export class ProducerStream implements ChannelUser {
     this.#stopStallTimer?.();
     this.#stopStallTimer = backgroundTimeout(() => {
       if (this.unanswered.length === 0) return;
-      const { sentMs, deadlineMs } = this.unanswered[0]!.call;
+      const { sentMs, deadlineMs } = this.unanswered[0]![0].call;
       const leftMs = this.#channel.stallsAtMs(sentMs, this.#stallMs, deadlineMs) - monotonicMs();
       if (leftMs > 0) return this.#watch(Math.min(leftMs, this.#stallMs));
       this.#channel.stalled("publish", this.#stallMs);

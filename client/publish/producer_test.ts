@@ -136,6 +136,53 @@ test("a producer pipelines its batches, up to its window of unacknowledged ones"
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, at) => `${at}`));
 });
 
+test("calls that wait for the last of 64 places share it, also when it is resent", async () => {
+  const world = new World();
+  await using broker = await world.start();
+  await using client = await connectTo(broker);
+  await using producer = await client.stream("orders").producer();
+  for (let at = 0; at < 63; at++) world.next.push("hold");
+  world.next.push("lose_answer");
+  const batches = Array.from({ length: 200 }, (_, at) => [`${at}a`, `${at}b`]);
+  const results = await producer.publishBatches(batches);
+  assertEquals(new Set(world.came).size, 64);
+  assertEquals(
+    results.map(({ offset, count, attempts }) => [offset, count, attempts]),
+    batches.map((_, at) => [BigInt(2 * at), 2, 2]),
+  );
+  assertEquals(broker.memory.texts("orders"), batches.flat());
+  assertEquals(client.metrics().publish.inflightBytes, 0);
+});
+
+test("a call with another key or too many bytes shares no place", async () => {
+  for (const [payload, options] of [["x", { key: "k" }], ["x".repeat(70_000), {}]] as const) {
+    const world = new World();
+    await using broker = await world.start();
+    await using client = await connectTo(broker);
+    await using producer = await client.stream("orders").producer();
+    const results = Array.from({ length: 70 }, () => producer.publish("a"));
+    results.push(producer.publish(payload, options));
+    await Promise.all(results);
+    assertEquals(world.came.length, 65);
+  }
+});
+
+test("refused calls that shared a place are never written", async () => {
+  const world = new World();
+  await using broker = await world.start();
+  await using client = await connectTo(broker);
+  await using producer = await client.stream("orders").producer();
+  for (let at = 0; at < 63; at++) world.next.push(null);
+  world.next.push({ error: "forbidden" });
+  const calls = Array.from({ length: 70 }, (_, at) => producer.publish(`${at}`));
+  const outcomes = await Promise.allSettled(calls);
+  for (const outcome of outcomes.slice(63)) {
+    assert(outcome.status === "rejected" && outcome.reason instanceof AuthError);
+  }
+  assertEquals((await producer.publish("next")).offset, 63n);
+  assertEquals([producer.state, client.metrics().publish.inflightBytes], ["ready", 0]);
+});
+
 test("a producer has one batch in flight if the broker grants no publish window", async () => {
   const world = new World();
   const features = FEATURES & ~FEATURE_PUBLISH_PIPELINE;

@@ -60,7 +60,6 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
       deadline: 5,
       disturbance: "drain",
     },
-    known: { violation: /^recovery of producer/, affects: ({ deadline }) => deadline <= 5 },
   },
   "order: publishes keep their order in a move": {
     plan: { ...USUAL, rate: 400 },
