@@ -1,8 +1,8 @@
 // A request with exclusive use of a stream, so that responses cannot be confused. `oneShot`, for
 // rare requests, also takes the stream and gives it back.
 
-import { decodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
+import { decodeWithRecords } from "@felix/wire/internal";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
 import type { FailureContext } from "../errors/broker_failure.ts";
 import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
@@ -34,7 +34,7 @@ class OneShot implements ChannelUser {
     if (flags !== 0) {
       throw new ProtocolError({ message: `unexpected frame flags ${flags}`, ...this.#context });
     }
-    const message = decodeMessage(payload);
+    const message = decodeWithRecords(payload);
     if (message.type === "error" || message.type === "publish_error") {
       this.#reject(errorFromRefusal(refusalOf(message), this.#context));
     } else if (message.type === "unsupported") {

@@ -2,7 +2,6 @@
 // sent in one write; `connection/unanswered.ts` matches responses to them. Requests that the broker
 // may hold open (long polls) must not use it: they would block all later ones.
 
-import { decodeMessage } from "@felix/wire";
 import type {
   CacheOkMessage,
   DependencyPageMessage,
@@ -19,6 +18,7 @@ import {
   AddReader,
   AddWriter,
   BINARY_ADD,
+  decodeWithRecords,
   DENO_FEATURE_BINARY_ADDS,
   DENO_FEATURE_PIPELINED_ADDS,
 } from "@felix/wire/internal";
@@ -220,7 +220,7 @@ export class GroupStream implements ChannelUser {
     if (flags !== 0) throw this.#pending.unexpected(`frame flags ${flags}`);
     const message = payload[0] === BINARY_ADD
       ? this.#reader.decode(payload)
-      : decodeMessage(payload);
+      : decodeWithRecords(payload);
     switch (message.type) {
       case "cache_ok":
       case "group_extended":

@@ -337,16 +337,11 @@ export class RecordCursor {
   /** The record at `at`, whose header was read last; its payload is a view of `bytes`. */
   record(bytes: Uint8Array, view: DataView, at: number): LogRecord {
     const end = at + this.size;
-    const record = {
-      offset: this.offset,
-      timestampMicros: this.timestampMicros,
-      kind: this.kind,
-      tag: this.tag(view, at),
-      payload: bytes.subarray(end - this.payloadBytes, end),
-    };
+    const { offset, timestampMicros, kind } = this;
+    const tag = this.tag(view, at);
     const extension = this.extension(bytes, view, at);
-    if (extension === null) return record;
-    const payload = record.payload.subarray(BODY_PREFIX_BYTES + extension.length);
-    return { ...record, payload, extension };
+    const payload = bytes.subarray(end - this.payloadBytes + extensionSize(extension), end);
+    if (extension === null) return { offset, timestampMicros, kind, tag, payload };
+    return { offset, timestampMicros, kind, tag, payload, extension };
   }
 }

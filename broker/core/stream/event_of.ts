@@ -34,7 +34,9 @@ export interface RecordOrigin {
 }
 
 export function originOf({ timestampMicros, extension }: LogRecord): RecordOrigin {
-  return { timestampMicros, publisher: extension ? decodeExtension(extension).publisher : null };
+  // The first byte is the length of the publisher's name.
+  const publisher = extension?.[0] ? decodeExtension(extension).publisher : null;
+  return { timestampMicros, publisher };
 }
 
 /** The key and headers of a stored record; empty if it has neither. */

@@ -100,7 +100,9 @@ async function read(
       const { offset } = record;
       const isFull = records.length >= maxRecords || (bytes > maxBytes && records.length > 0);
       if (isFull) return pageTo(offset);
-      records.push({ offset, payload, ...originOf(record), ...block.length > 0 && { block } });
+      const { timestampMicros, publisher } = originOf(record);
+      if (block.length === 0) records.push({ offset, payload, timestampMicros, publisher });
+      else records.push({ offset, payload, timestampMicros, publisher, block });
     }
     next = page.next;
     if (matches) break;

@@ -8,11 +8,12 @@ import type {
   OffsetForTimeMessage,
   StateGetMessage,
   StreamReadMessage,
+  StreamRecord,
   StreamRecordsMessage,
 } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
 import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
-import type { PageResult, StreamShard } from "../../core/mod.ts";
+import type { PageResult, ReadRecord, StreamShard } from "../../core/mod.ts";
 import { SMALL_BYTES } from "../../memory/send_memory.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
@@ -177,14 +178,19 @@ function pageMessage(
 ): StreamRecordsMessage {
   return {
     type: "stream_records",
-    records: result.records.map(({ offset, payload, publisher, timestampMicros, block }) => ({
-      offset: BigInt(offset),
-      payload,
-      ...(publisher === null ? {} : { publisher }),
-      timestamp_micros: BigInt(timestampMicros),
-      ...block && { block },
-    })),
+    records: result.records.map(recordMessage),
     next_offset: BigInt(result.next),
     request_id,
   };
+}
+
+/** Avoids object spreads for usual records, since they would cost more than the encoding. */
+function recordMessage(read: ReadRecord): StreamRecord {
+  const { payload, publisher, block } = read;
+  const offset = BigInt(read.offset);
+  const timestamp_micros = BigInt(read.timestampMicros);
+  const record = block
+    ? { offset, payload, timestamp_micros, block }
+    : { offset, payload, timestamp_micros };
+  return publisher === null ? record : { ...record, publisher };
 }

@@ -7,7 +7,7 @@ import type { ConnectionBudget } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect } from "../redirect.ts";
 import { findShard } from "./find_shard.ts";
-import type { ClientInfo } from "../negotiation.ts";
+import { type ClientInfo, encoderFor } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ReadRequest } from "./read_requests.ts";
@@ -65,7 +65,7 @@ export class ShardRequests {
       ANSWER_BYTES + (row.bytes?.(request) ?? 0),
       Promise.resolve(reply),
       (answer) => {
-        if ("type" in answer) encodeMessage(answer, this.#outbox.writer);
+        if ("type" in answer) encoderFor(this.#client)(answer, this.#outbox.writer);
         else refused(answer);
       },
       (error) => refused(repeatableRefusal(this.#context, request.type, error)),
