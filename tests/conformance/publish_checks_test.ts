@@ -2,7 +2,7 @@
 // spec/client.md §5.10).
 
 import type { PublishOptions, PublishResult, StreamHandle } from "@felix/client";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertLess } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -34,6 +34,27 @@ testsOnOneBroker("checked publishes", { durable: true }, {
     assertEquals(`${await Promise.all(calls.map(outcomeOf))}`, "0,1,0 again,2,3,3 again,5");
     assertEquals((await events.read()).records[0]!.headers.map(([name]) => name), ["h"]);
     assertEquals(await events.groups(), []);
+  },
+
+  "publishes with new ids share appends, also around duplicates": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    const events = client.stream("events");
+    await events.publish("", { id: "first", dedupeMs });
+    const appends = () => broker.metric("felix_broker_publish_claim_jobs_count");
+    const before = await appends();
+    const ids = Array.from({ length: 200 }, (_, at) => at === 77 ? 75 : at === 99 ? "first" : at);
+    const results = await Promise.all(ids.map((id) => events.publish(`${id}`, { id, dedupeMs })));
+    const { records } = await events.read({ from: 1n });
+    assertEquals(
+      records.map((each) => each.text()),
+      [...new Set(ids.toSpliced(99, 1))].map(String),
+    );
+    const offsetOf = (id: unknown) => records.find((each) => each.text() === `${id}`)?.offset ?? 0n;
+    assertEquals(
+      results.map(placeOf),
+      ids.map((id, at) => `${offsetOf(id)}${at === 77 || at === 99 ? " again" : ""}`),
+    );
+    assertLess(await appends() - before, 100);
   },
 
   "a condition in a record causes a warning": async (broker, namespace) => {

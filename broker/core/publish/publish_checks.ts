@@ -30,6 +30,16 @@ export interface TakenIds {
   /** Where the stored part ends, if a crash or failover has kept only a part of this batch. */
   interruptedAt(records: NamedRecords): number | undefined;
   plan(records: NamedRecords, batch: RecordBatch): IdPlan;
+  /** Begins an append that several publishes share. It must be made in this event-loop turn. */
+  beginShared(): SharedAppend;
+}
+
+/** One append of the records of several publishes, each with one new id. */
+export interface SharedAppend {
+  /** Adds a publish if it has one id, which is new and fits in memory; returns whether it did. */
+  add(records: NamedRecords, batch: RecordBatch): boolean;
+  /** See `StreamShard.stage`. */
+  append(done: AppendDone): Promise<void> | null;
 }
 
 /** What a publish with ids writes if it is appended in this event-loop turn. */

@@ -26,6 +26,11 @@ export type LogCondition =
 /** The condition of a publish: a producer's next sequence number, an offset, or other checks. */
 export type PublishCondition = ProducerStamp | LogCondition | PublishChecks;
 
+/** The ids of a publish that has no other condition; otherwise `null`. */
+export function onlyIdsOf(condition: PublishCondition | null): PublishChecks["once"] {
+  return condition instanceof PublishChecks && condition.search === null ? condition.once : null;
+}
+
 /** Whether `condition` can be checked now. If not, the shard's `onCapacity` will be called. */
 export function mayCheck(shard: StreamShard, condition: PublishCondition): boolean {
   return !(condition instanceof PublishChecks) || condition.catchUp(shard);

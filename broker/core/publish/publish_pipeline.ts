@@ -12,7 +12,8 @@ import type { Lane } from "./fair_queue.ts";
 import { ConnectionBudget } from "./publish_job.ts";
 import { type CommitFailure, CommitUnknownError } from "../committer.ts";
 import { SubscriberBackpressure } from "./subscriber_backpressure.ts";
-import { mayCheck, publishUnder } from "./publish_condition.ts";
+import type { SharedAppend } from "./publish_checks.ts";
+import { mayCheck, onlyIdsOf, publishUnder } from "./publish_condition.ts";
 import type { PipelineSettings, PublishJob, PublishOutcome } from "./publish_job.ts";
 import { APPEND_FAILED, MOVING, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
 import { refused, SHED, STALLED, UNKNOWN } from "./publish_outcomes.ts";
@@ -281,7 +282,9 @@ export class PublishPipeline {
     if (refusal === null) this.#gather(lane);
     else taken.push(this.#queue.take(lane));
     if (refusal === null && taken[0]!.condition !== null) {
-      this.#runUnder(lane, shard, taken.pop()!);
+      const shared = this.#gatherIds(lane);
+      if (shared === null) this.#runUnder(lane, shard, taken.pop()!);
+      else this.#stage(lane, shard, taken.splice(0), shared);
       return;
     }
     if (refusal === null && shard.log !== null && taken[0]!.count > 0) {
@@ -303,12 +306,17 @@ export class PublishPipeline {
    * Appends to a durable shard. The shard's next append waits until these records have their
    * offsets, but not for their fsync.
    */
-  #stage(lane: Lane<QueuedPublish>, shard: StreamShard, taken: QueuedPublish[]): void {
+  #stage(
+    lane: Lane<QueuedPublish>,
+    shard: StreamShard,
+    taken: QueuedPublish[],
+    shared?: SharedAppend,
+  ): void {
     this.#counters.claimJobs[taken.length]!++;
     const first = shard.log!.tail;
     this.#staged += taken.length;
     for (const { job } of taken) job.onAppend?.(first);
-    const held = shard.stage(taken, (failure) => {
+    const done = (failure: CommitFailure | null): void => {
       this.#staged -= taken.length;
       this.#report(shard, failure);
       let offset = first;
@@ -317,7 +325,8 @@ export class PublishPipeline {
         offset += publish.count;
       }
       if (this.admission.freed) this.#askForPump();
-    });
+    };
+    const held = shared ? shared.append(done) : shard.stage(taken, done);
     // The log and the subscribers have their own copies, so release the client's buffers.
     for (const publish of taken) publish.releaseBody();
     this.#release(lane, held);
@@ -395,6 +404,31 @@ export class PublishPipeline {
       if (extraBytes > MAX_EXTRA_APPEND_BYTES) return;
       taken.push(queue.takeMore(lane));
     }
+  }
+
+  /**
+   * Continues `#gather` for publishes whose only condition is that their id is new. Returns `null`
+   * if the first must run alone.
+   */
+  #gatherIds(lane: Lane<QueuedPublish>): SharedAppend | null {
+    const taken = this.#taken;
+    const queue = this.#queue;
+    const first = taken[0]!;
+    const ids = onlyIdsOf(first.condition);
+    if (ids === null || queue.peek(lane) === undefined) return null;
+    const shared = ids.taken.beginShared();
+    if (!shared.add(ids.records, first)) return null;
+    let extraBytes = 0;
+    while (taken.length < MAX_APPEND_JOBS) {
+      const next = queue.peek(lane);
+      if (next === undefined || next.isWithdrawn || next.publisher !== first.publisher) break;
+      const own = onlyIdsOf(next.condition);
+      extraBytes += next.bytes;
+      if (own?.taken !== ids.taken || extraBytes > MAX_EXTRA_APPEND_BYTES) break;
+      if (!shared.add(own.records, next)) break;
+      taken.push(queue.takeMore(lane));
+    }
+    return shared;
   }
 
   /** Appends the gathered publishes (`#taken`); returns `null`, or their outcome if it failed. */

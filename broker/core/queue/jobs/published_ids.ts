@@ -3,7 +3,7 @@
 // that a publish needs no lock and keeps its place among the others.
 
 import type { CommitFailure } from "../../committer.ts";
-import type { IdPlan, NamedRecords, TakenIds } from "../../publish/publish_checks.ts";
+import type { IdPlan, NamedRecords, SharedAppend, TakenIds } from "../../publish/publish_checks.ts";
 import type { Duplicate } from "../../publish/sequence_check.ts";
 import { NO_BLOCK, type RecordBatch, recordsAt } from "../../stream/record_batch.ts";
 import type { AppendDone } from "../../stream/shard_log.ts";
@@ -33,15 +33,38 @@ export class PublishedIds implements TakenIds {
     return entry?.missing ? entry.end : undefined;
   }
 
-  plan({ names, dedupeMs }: NamedRecords, batch: RecordBatch): IdPlan {
+  plan(named: NamedRecords, batch: RecordBatch): IdPlan {
+    return this.#extend([], new Map(), named, batch);
+  }
+
+  beginShared(): SharedAppend {
+    const records: StampedJob[] = [];
+    const entries = new Map<string, PublishedEntry>();
+    return {
+      add: (named, batch) => {
+        const key = PREFIX.published + named.names[0];
+        const isNew = named.names.length === 1 && !entries.has(key) && !this.#taken(key);
+        if (!isNew || this.failure !== null || !this.#fits(entries.size + 1)) return false;
+        this.#extend(records, entries, named, batch);
+        return true;
+      },
+      append: (done) => this.#append(records, entries, done),
+    };
+  }
+
+  /** Adds the new records and ids of a publish to those of an append. */
+  #extend(
+    records: StampedJob[],
+    entries: Map<string, PublishedEntry>,
+    { names, dedupeMs }: NamedRecords,
+    batch: RecordBatch,
+  ): IdPlan {
     const { log: { tail }, environment } = this.#on;
     const { count, publisher = null } = batch;
     const payloads = recordsAt(batch.body, 0, count);
     const blocks = batch.blocks ? recordsAt(batch.blocks, 0, count) : [];
     const recordsPerId = count / names.length;
     const timeMs = Math.ceil(environment.wallMs()) + dedupeMs;
-    const records: StampedJob[] = [];
-    const entries = new Map<string, PublishedEntry>();
     const duplicates: Duplicate[] = [];
     let originalsEnd = 0;
     for (const [index, name] of names.entries()) {
@@ -69,14 +92,17 @@ export class PublishedIds implements TakenIds {
       entries.set(key, { type: "published", offset, end, missing: 0, takenUntilMs: timeMs });
     }
     const [first] = entries.values();
-    const newBytes = (this.#pending.size + entries.size) * CHARGES.entry;
     return {
       offset: first?.offset,
       duplicates,
       originalsEnd,
-      fits: () => this.#on.memory.admitsPublishedIds(newBytes),
+      fits: () => this.#fits(entries.size),
       append: (done) => this.#append(records, entries, done),
     };
+  }
+
+  #fits(newIds: number): boolean {
+    return this.#on.memory.admitsPublishedIds((this.#pending.size + newIds) * CHARGES.entry);
   }
 
   #append(
