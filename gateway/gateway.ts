@@ -280,7 +280,8 @@ export class Gateway {
       smallCaches: this.#smallCaches,
     };
     if (!route.readsPayloads) return await route.handle(call);
-    return await exchange.read(null, () => route.handle(call), lengthOf);
+    const exceeds = (bytes: number) => route.exceeds?.(call, bytes);
+    return await exchange.read(null, () => route.handle(call), lengthOf, exceeds);
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {

@@ -4,5 +4,11 @@
  * @module
  */
 export { Gateway } from "./gateway.ts";
-export type { CallerRules, ConnectionMemory, GatewayCounters, GatewayOptions } from "./options.ts";
+export type {
+  CallerRules,
+  ConnectionMemory,
+  GatewayCounters,
+  GatewayOptions,
+  PageStart,
+} from "./options.ts";
 export { openApiDocument } from "./openapi.ts";

@@ -21,6 +21,14 @@ export interface CallerRules {
   takeConnection(): (() => void) | string;
   /** The size of a cached value; 0 if there is none, `null` if this broker cannot tell. */
   valueBytes?(namespace: string, cache: string, key: string): number | null;
+  /** Whether the first record of a page exceeds `bytes`; `false` if this broker cannot tell. */
+  startsAbove?(namespace: string, stream: string, page: PageStart, bytes: number): Promise<boolean>;
+}
+
+/** Where a page begins. Without `from`, at the oldest record. */
+export interface PageStart {
+  readonly shard: number;
+  readonly from: number | undefined;
 }
 
 /** One connection's account in the hosting broker's memory for responses. */

@@ -107,6 +107,11 @@ export interface StreamPage {
    * `last`, whether nothing was left out because of `maxBytes`.
    */
   readonly isEnd?: boolean;
+  /**
+   * Only with `last`: set if older matches may exist or have existed, because the search stopped at
+   * `last` or `maxBytes`, or because retention or a trim has removed the start of a log.
+   */
+  readonly mayHaveOlder?: boolean;
   /** Names the log that the offsets belong to, if the broker reports it. */
   readonly logId?: string;
   /** Only with `last`: where the page ends in each shard, as `resume` of `subscribeSharded`. */
@@ -214,6 +219,8 @@ interface Newest {
   rest: WireRecord[];
   /** The offset before which it has not been read; `null` if it has no earlier record. */
   before: Offset | null;
+  /** Whether it was read back to offset 0. */
+  isWhole: boolean;
 }
 
 /** Each shard is first asked for this much more than its even share of the newest records. */
@@ -253,6 +260,7 @@ async function chooseNewest(
       ...known ?? { shard, end: answer.end!, start: answer.end!, logId: answer.log_id! },
       rest: answer.records.map(keep),
       before: answer.is_end ? null : answer.next_offset,
+      isWhole: answer.next_offset === 0n,
     };
     return isUsedUp(part) ? await readBack(shard, count, part) : part;
   };
@@ -292,10 +300,13 @@ async function readNewest(
   const shards = shard === undefined ? undefined : [shard];
   const newest = await chooseNewest(context, route, options, shards, leftMs);
   const [first, second] = newest.parts;
+  const mayHaveOlder = newest.isCut ||
+    newest.parts.some(({ isWhole, rest }) => !isWhole || rest.length > 0);
   return {
     records: newest.chosen.map(([record, shard]) => ({ ...recordOf(record), shard })),
     ...second ? { next: 0n } : { next: first!.end, shard: first!.shard, logId: first!.logId },
     isEnd: !newest.isCut,
+    ...mayHaveOlder && { mayHaveOlder },
     checkpoint: newest.checkpointAt("end"),
   };
 }
@@ -403,15 +414,15 @@ async function ask(
 function recordOf(
   { offset, payload, publisher, timestamp_micros, block }: WireRecord,
 ): StoredRecord {
-  const { key, headers, ...kafka } = storedBlock(block);
-  return withReaders({
-    offset,
-    payload,
-    ...key && { subject: fromUtf8(key) },
-    recordKey: key,
-    headers: headers.map(({ name, value }) => [name, value] as const),
-    time: timeOf(timestamp_micros),
-    ...kafka,
-    ...(publisher === undefined ? {} : { publisher }),
-  });
+  const { key: recordKey, headers: stored, producerTime, isNull } = storedBlock(block);
+  const headers = stored.map(({ name, value }) => [name, value] as const);
+  const time = timeOf(timestamp_micros);
+  // Avoid object spreads, which would cost more than decoding the record.
+  const record = recordKey
+    ? { offset, payload, subject: fromUtf8(recordKey), recordKey, headers, time }
+    : { offset, payload, recordKey, headers, time };
+  if (producerTime !== undefined) Object.assign(record, { producerTime });
+  if (isNull !== undefined) Object.assign(record, { isNull });
+  if (publisher !== undefined) Object.assign(record, { publisher });
+  return withReaders(record);
 }

@@ -264,6 +264,9 @@ const read = route({
             "With `subject`, whether the scan has ended; if not, a page can be empty. " +
               "With `last`, whether all records fitted.",
           ),
+        mayHaveOlder: z.boolean().optional().describe(
+          "With `last`: set if the search stopped early, or the start of a log was removed.",
+        ),
         logId: z.string().optional().describe("Names the log that the offsets belong to."),
         position: z.string().optional().describe(
           "With `last`: `from` for the events that follow, or `since` of a publish.",
@@ -272,6 +275,11 @@ const read = route({
           .describe("Present if the stream has several shards, and only shard 0 was implied."),
       }).meta({ title: "RecordPage" }),
     ],
+  },
+  exceeds({ rules, params, query }, bytes) {
+    const { namespace = "default", shard = 0, from, subject, last } = query;
+    if ((subject ?? last) !== undefined) return undefined;
+    return rules?.startsAbove?.(namespace, params["stream"]!, { shard, from }, bytes);
   },
   async handle({ felix, params, query, namesLogs, signal }) {
     const { shard, from, logId, subject, last, limit, encoding } = query;

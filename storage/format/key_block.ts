@@ -65,6 +65,12 @@ export function keyPatterns(filters: readonly string[]): Int32Array | null {
   return patterns;
 }
 
+/** Whether a filter's pattern ignores a literal token, because a wildcard shares its lane. */
+export function outgrowsLanes(filter: string): boolean {
+  const rest = filter.split(".").slice(LANES - 1);
+  return rest.findIndex((token) => token === "*" || token === ">") > 0;
+}
+
 /** The entries of a block's first `count` records. It only grows. */
 export class KeyBlock {
   #words: Int32Array;

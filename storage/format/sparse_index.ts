@@ -60,16 +60,15 @@ export class SparseIndex {
     return this.#lastUpTo(this.#positions, position);
   }
 
+  /** The position of the first entry after `offset`, if there is one. */
+  positionAfter(offset: number): number | undefined {
+    return this.#positions[countUpTo(this.#offsets, offset)];
+  }
+
   #lastUpTo(values: readonly number[], limit: number): IndexEntry {
-    let low = 0;
-    let high = values.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (values[middle]! <= limit) low = middle + 1;
-      else high = middle;
-    }
-    if (low === 0) return { offset: this.base, position: SEGMENT_HEADER_BYTES };
-    return { offset: this.#offsets[low - 1]!, position: this.#positions[low - 1]! };
+    const count = countUpTo(values, limit);
+    if (count === 0) return { offset: this.base, position: SEGMENT_HEADER_BYTES };
+    return { offset: this.#offsets[count - 1]!, position: this.#positions[count - 1]! };
   }
 
   /** The bytes of the index file. */
@@ -111,4 +110,16 @@ export class SparseIndex {
     }
     return index;
   }
+}
+
+/** How many of the ascending `values` are at most `limit`. */
+function countUpTo(values: readonly number[], limit: number): number {
+  let low = 0;
+  let high = values.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (values[middle]! <= limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -208,18 +208,19 @@ async function readOnce(
   const { settings, counters } = state.environment;
   const bytes = limits.maxBytes ?? DEFAULT_PAGE_BYTES;
   const max = Math.min(limits.maxRecords ?? Infinity, settings.maxRecordsPerRead);
+  // A page of several reads leaves room for the records' headers, so that it usually needs one.
+  const windowBytes = (oneWindow ? bytes : Math.ceil(1.25 * bytes)) +
+    2 * settings.indexSpacingBytes;
   const budget: Budget = {
     bytes,
     records: max,
     until: Math.min(until, state.readable),
-    windowBytes: Math.min(
-      Math.max(MIN_WINDOW_BYTES, bytes + 2 * settings.indexSpacingBytes),
-      MAX_WINDOW_BYTES,
-    ),
+    windowBytes: Math.min(Math.max(MIN_WINDOW_BYTES, windowBytes), MAX_WINDOW_BYTES),
     oneWindow,
   };
-  const patterns = limits.subjects && keyPatterns(limits.subjects);
-  let keyed = patterns && new KeyedRead(state, patterns, budget, take);
+  const { subjects } = limits;
+  const patterns = subjects && keyPatterns(subjects);
+  let keyed = patterns && new KeyedRead(state, subjects, patterns, budget, take);
   let next = start;
   while (next < budget.until && budget.bytes > 0 && budget.records > 0) {
     // Retention removed the next record: end the page, so that the next read fails instead of
@@ -260,7 +261,13 @@ async function readSegment(
 ): Promise<number> {
   const live = segment === state.active ? state.active.index : null;
   return await state.environment.openSegments.use(segment.path, async (open) => {
-    const window = new FileWindow(open.file, segment.bytes, budget.windowBytes);
+    const last = Math.min(budget.until, start + budget.records) - 1;
+    const neededFrom = (position: number): number => {
+      const end = (live ?? open.index)?.positionAfter(last) ?? segment.bytes;
+      const pageBytes = Math.min(end - position, 2 * budget.bytes + MIN_WINDOW_BYTES);
+      return budget.oneWindow ? Infinity : Math.max(MIN_WINDOW_BYTES, pageBytes);
+    };
+    const window = new FileWindow(open.file, segment.bytes, budget.windowBytes, neededFrom);
     const entry = await seek(state, segment, open, live, window, start);
     return await collect(state, segment, window, entry, start, budget, take);
   });

@@ -5,6 +5,7 @@
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import type { SparseIndex } from "../format/sparse_index.ts";
 import { BlockCache } from "./keys/block_cache.ts";
+import { PrefixIndexes } from "./keys/prefix_index.ts";
 
 export interface OpenSegment {
   readonly file: DiskFile;
@@ -22,6 +23,7 @@ interface OpenFile extends OpenSegment {
 export class OpenSegments {
   /** The parts of key indexes that are in memory. */
   readonly keyBlocks: BlockCache = new BlockCache();
+  readonly prefixes: PrefixIndexes = new PrefixIndexes();
   readonly #files = new Map<string, OpenFile>();
 
   readonly #limit: number | (() => number);

@@ -15,6 +15,7 @@ import { resetLog, truncateLog } from "./cut.ts";
 import type { Generations } from "./metadata/generations.ts";
 import type { Landmarks } from "./metadata/landmarks.ts";
 import type { BodyShape } from "./log_bodies.ts";
+import { pickRecords } from "./pick_records.ts";
 import { readBodies, readLog, readRun, readSome } from "./log_read.ts";
 import type { BodyPage, LogPage, ReadLimits, RunPage } from "./log_read.ts";
 import type { LogState } from "./log_state.ts";
@@ -339,6 +340,14 @@ export class SegmentLog {
   }
 
   /**
+   * Reads the records at the first few, and perhaps none, of the ascending `offsets`. It reports no
+   * damage; `read` does.
+   */
+  pick(offsets: readonly number[]): Promise<LogPage["records"]> {
+    return pickRecords(this.#state, offsets);
+  }
+
+  /**
    * Reads at least one record from `start` on. If there is none, throws `busy` or the log's
    * failure.
    */
@@ -476,6 +485,7 @@ export class SegmentLog {
         state.closed = true;
         state.commits.fail(new StorageError("closed", `${this.label}: the log is closed`));
         await this.#removal;
+        await state.environment.openSegments.prefixes.released(state);
         for (const segment of [...state.sealed, state.active]) {
           state.environment.openSegments.drop(segment.path);
         }

@@ -26,10 +26,16 @@ export function keysPathOf(segmentPath: string): string {
   return segmentPath.replace(/\.log$/, ".keys");
 }
 
-/** Removes the key index of the segment at `segmentPath`, if it has one. */
+/** The prefix index of the segment with this path or file name. */
+export function prefixesPathOf(segmentPath: string): string {
+  return segmentPath.replace(/\.log$/, ".prefixes");
+}
+
+/** Removes the key and prefix indexes of the segment at `segmentPath`, if it has them. */
 export function removeKeys(disk: Disk, segmentPath: string): void {
-  const path = keysPathOf(segmentPath);
-  if (disk.fileSize(path) !== null) disk.unlink(path);
+  for (const path of [keysPathOf(segmentPath), prefixesPathOf(segmentPath)]) {
+    if (disk.fileSize(path) !== null) disk.unlink(path);
+  }
 }
 
 /** Ids of the segment files among `names`, ascending; anything else in a directory is ignored. */

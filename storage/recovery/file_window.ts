@@ -15,11 +15,15 @@ export class FileWindow {
   start = 0;
   end = 0;
 
-  /** Reads the first `length` bytes of `file` in chunks of at least `windowBytes`, or the rest. */
+  /**
+   * Reads the first `length` bytes of `file` in chunks of `windowBytes`. `neededFrom` may estimate
+   * that the reader needs fewer bytes from a position on.
+   */
   constructor(
     readonly file: DiskFile,
     readonly length: number,
     readonly windowBytes: number = SCAN_WINDOW_BYTES,
+    readonly neededFrom?: (position: number) => number,
   ) {}
 
   /** Whether `[position, position + count)` is in the window already. */
@@ -29,12 +33,14 @@ export class FileWindow {
 
   /** Brings `[position, position + count)`, which lies within `length`, into the window. */
   async load(position: number, count: number): Promise<void> {
-    const size = Math.max(count, Math.min(this.windowBytes, this.length - position));
+    const restBytes = this.length - position;
+    const neededBytes = this.neededFrom?.(position) ?? restBytes;
+    const size = Math.max(count, Math.min(this.windowBytes, restBytes, neededBytes));
     // Allocate a new buffer each time: returned payloads are views of the previous one.
     this.bytes = new Uint8Array(size);
     this.view = new DataView(this.bytes.buffer);
     // In a recovery scan, do small reads synchronously.
-    const atOnce = this.windowBytes === SCAN_WINDOW_BYTES && size <= SMALL_BYTES;
+    const atOnce = this.windowBytes === SCAN_WINDOW_BYTES && restBytes <= SMALL_BYTES;
     const { length: filled } = atOnce
       ? readAllSync(this.file, this.bytes, position)
       : await readAll(this.file, this.bytes, position);

@@ -85,11 +85,11 @@ export async function applyPlan(
   removeIfThere(disk, `${directory}/${indexFileName(plan.newest.id)}`);
 }
 
-/** Removes the key indexes without a segment, which releases up to 0.4.0 leave behind. */
+/** Removes the key and prefix indexes without a segment, which older releases leave behind. */
 function removeOrphanedKeys(disk: Disk, directory: string): void {
   const names = new Set(disk.list(directory));
   for (const name of names) {
-    const id = /^(\d{20})\.keys$/.exec(name)?.[1];
+    const id = /^(\d{20})\.(?:keys|prefixes)$/.exec(name)?.[1];
     if (id !== undefined && !names.has(`${id}.log`)) disk.unlink(`${directory}/${name}`);
   }
 }

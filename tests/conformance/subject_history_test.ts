@@ -234,6 +234,22 @@ Deno.test("the newest records are found far back, within limits, and after a tri
   assertEquals(await codeOf(stream.read({ last: 1, logId: `9${logId}` })), "not_found");
 });
 
+Deno.test("a page of the newest records says whether there may be older matches", async () => {
+  await using broker = await start([2]);
+  await using client = await connectTo(broker);
+  const stream = client.stream("s0");
+  const mayHaveOlder = async (options: object) =>
+    (await stream.read({ subjects: ["a"], last: Infinity, ...options })).mayHaveOlder;
+  assertEquals(await mayHaveOlder({}), undefined);
+  await stream.publishBatch(recordsOf(["z", "a", "a", "a"]), { shard: 1 });
+  for (const last of [Infinity, 4]) assertEquals(await mayHaveOlder({ last }), undefined);
+  for (const options of [{ last: 2 }, { last: 2, shard: 1 }, { maxBytes: 1 }]) {
+    assertEquals(await mayHaveOlder(options), true);
+  }
+  await stream.trim(1n, { shard: 1, expectedOffset: 4n });
+  assertEquals([await mayHaveOlder({}), await mayHaveOlder({ shard: 0 })], [true, undefined]);
+});
+
 testInMemory("only the call's own timeout ends a search that makes progress", async () => {
   await using broker = await start([1]);
   await using near = await connectTo(broker);

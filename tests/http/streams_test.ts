@@ -287,7 +287,7 @@ Deno.test("a subject's newest records in all shards can be read, and followed", 
   assertEquals(codeOf(await api("GET streams/wide/records?subject=a")), "400 invalid_argument");
   const { json } = await api("GET streams/wide/records?subject=a&last=2");
   const seen = json.records.map(({ shard, text }: Record<string, unknown>) => `${shard}:${text}`);
-  assertEquals([seen, json.isEnd], [["1:two", "0:three"], true]);
+  assertEquals([seen, json.isEnd, json.mayHaveOlder], [["1:two", "0:three"], true, true]);
   await publish(1, "four");
   using history = await RawHttp.open(broker);
   await history.send(headOf(broker, "GET streams/wide/events?subject=a&last=3"));

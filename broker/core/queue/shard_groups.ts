@@ -120,7 +120,7 @@ export class ShardGroups {
     secureStream: () => Promise<unknown> = () => log.flush(),
   ): Promise<ShardGroups> {
     await clamp(log, journal, environment);
-    const pages = new RecordPages(shard, log, journal);
+    const pages = new RecordPages(shard, log, journal, environment.jobs);
     const watchers = new Watchers(environment.after);
     const changes = new JobChanges(shard, watchers, environment);
     const on = { shard, log, pages, journal, environment, watchers, changes, secureStream };
@@ -284,6 +284,7 @@ export class ShardGroups {
     this.#on.shard.onPublished = null;
     this.jobs.close();
     this.#on.watchers.end();
+    this.#on.pages.close();
     for (const { group } of this.#slots.values()) group.close();
     await this.#on.journal.close();
   }

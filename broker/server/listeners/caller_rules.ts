@@ -3,6 +3,8 @@
 
 import type { CallerRules } from "@felix/gateway";
 import { AuthRefused } from "../../auth/grants.ts";
+import { objectPath } from "../../auth/object_path.ts";
+import { readPage } from "../../core/mod.ts";
 import { cacheShardOf } from "../caches/cache_shard.ts";
 import type { BrokerContext } from "../context.ts";
 import { valueBytes } from "../output/expected_bytes.ts";
@@ -40,6 +42,15 @@ export async function callerRules(
       if (cache === undefined) return null;
       const isElsewhere = cache.elsewhere.has(cacheShardOf(key, cache.definition.shards));
       return isElsewhere ? null : valueBytes(cache, key);
+    },
+    async startsAbove(namespace, name, { shard: index, from }, bytes) {
+      const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
+      const mayRead = grants.allows("stream.read", `stream:${objectPath(tenant, namespace, name)}`);
+      if (!mayRead || !shard?.active || shard.log === null) return false;
+      const first = { from: from ?? shard.base, end: Infinity, maxRecords: 1, maxBytes: 1 };
+      // The read itself reports any error.
+      const page = await readPage(shard, first).catch(() => null);
+      return page?.kind === "page" && (page.records[0]?.payload.length ?? 0) > bytes;
     },
     takeConnection() {
       const quota = context.quotas?.of(grants);

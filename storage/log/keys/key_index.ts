@@ -5,8 +5,9 @@
 import type { Disk, DiskFile } from "../../disk/disk.ts";
 import { readAll } from "../../disk/whole_file.ts";
 import { writeAll } from "../../disk/write_all.ts";
-import { BLOCK_BYTES, BLOCK_RECORDS, KeyBlock } from "../../format/key_block.ts";
-import { BODY_PREFIX_BYTES, RECORD_HEADER_BYTES, RecordCursor } from "../../format/record.ts";
+import { BLOCK_BYTES, BLOCK_RECORDS, KeyBlock, outgrowsLanes } from "../../format/key_block.ts";
+import { prefixHash } from "../../format/prefix_table.ts";
+import { RecordCursor } from "../../format/record.ts";
 import type { IndexEntry } from "../../format/sparse_index.ts";
 import { keysPathOf } from "../../recovery/directory_view.ts";
 import { FileWindow } from "../../recovery/file_window.ts";
@@ -14,9 +15,9 @@ import { readRecord } from "../../recovery/segment_scan.ts";
 import { StorageError } from "../../storage_error.ts";
 import type { LogState } from "../log_state.ts";
 import type { Segment } from "../segment.ts";
+import type { Candidates } from "./prefix_index.ts";
+import { hasRecord, StoredKey } from "./stored_key.ts";
 
-/** Position of a record's checksum in its header. */
-const CHECKSUM_AT = RECORD_HEADER_BYTES - 4;
 /** Reading this many bytes between two records is cheaper than another disk read. */
 const MAX_GAP_BYTES = 32 * 1024;
 /** Size of one disk read, and so of the work between two turns of the event loop. */
@@ -26,6 +27,8 @@ const PAGE_WORK = 16 * 1024 * 1024;
 /** The work of testing one entry against one filter, and the least of one disk read. */
 const ENTRY_WORK = 16;
 const READ_WORK = 16 * 1024;
+/** Each filter costs a disk read in each prefix table, so a read with more filters uses none. */
+const MAX_PREFIXES = 16;
 
 /** The limits of a page, which the read uses up. */
 export interface PageBudget {
@@ -51,14 +54,24 @@ export class KeyedRead {
   readonly #cursor = new RecordCursor();
   #scratch = new Uint8Array(0);
   #work = 0;
+  /** The hash of each filter's literal prefix, unless the prefix index is of no use. */
+  readonly #prefixes: number[] | null;
+  /** Whether a filter's prefix is longer than a block's hashes can tell. */
+  readonly #isDeep: boolean;
+  /** The result of the latest lookup in a prefix table. */
+  #candidates: Candidates | null = null;
 
   constructor(
     private readonly state: LogState,
+    filters: readonly string[],
     private readonly patterns: Int32Array,
     private readonly budget: PageBudget,
     private readonly take: Take,
   ) {
     this.#cuts = state.cuts;
+    const hashes = filters.length > MAX_PREFIXES ? [null] : filters.map(prefixHash);
+    this.#prefixes = hashes.every((hash) => hash !== null) ? hashes : null;
+    this.#isDeep = filters.some(outgrowsLanes);
   }
 
   /** Whether the page must end, even if it is empty. */
@@ -73,7 +86,10 @@ export class KeyedRead {
   async readBlock(source: Source, start: number): Promise<number> {
     const { state, patterns } = this;
     const { segment } = source;
-    const { keyBlocks } = state.environment.openSegments;
+    const { keyBlocks, prefixes } = state.environment.openSegments;
+    const isLong = this.#prefixes !== null && this.budget.until - start > BLOCK_RECORDS;
+    const skipped = isLong || this.#candidates !== null ? await this.#skip(source, start) : start;
+    if (skipped > start) return Math.min(skipped, this.budget.until);
     const number = Math.floor((start - segment.base) / BLOCK_RECORDS);
     const first = segment.base + number * BLOCK_RECORDS;
     const wanted = Math.min(BLOCK_RECORDS, segment.next - first, this.budget.until - first);
@@ -90,6 +106,7 @@ export class KeyedRead {
     if (to <= from) return start;
     this.#work += ENTRY_WORK * (to - from) * patterns.length / 4;
     const found = block.candidates(patterns, from, to);
+    if (isLong && (found.length === 0 || this.#isDeep)) prefixes.want(state, segment);
     for (let at = 0; at < found.length;) {
       if (at > 0 && this.isSpent) return first + found[at]!;
       const run = this.#runAt(block, found, at);
@@ -100,6 +117,19 @@ export class KeyedRead {
       at += run.length;
     }
     return first + to;
+  }
+
+  /** The first offset from `start` on that the prefix index does not rule out. */
+  async #skip(source: Source, start: number): Promise<number> {
+    const { state } = this;
+    if (this.#candidates === null || start >= this.#candidates.until) {
+      const { prefixes } = state.environment.openSegments;
+      this.#candidates = await prefixes.candidates(state, source, start, this.#prefixes!);
+      if (this.#candidates === null) return start;
+      this.#work += READ_WORK * this.#prefixes!.length;
+    }
+    const { starts, until } = this.#candidates;
+    return Math.max(start, starts.find((first) => start < first + BLOCK_RECORDS) ?? until);
   }
 
   /** The candidates from `found[at]` on that one disk read fetches, within the budget. */
@@ -162,13 +192,15 @@ export class KeyedRead {
     let { offset, position } = entry;
     const window = new FileWindow(file, segment.bytes, READ_BYTES);
     const cursor = this.#cursor;
+    const key = new StoredKey();
     for (; block.count < wanted; offset++, position += cursor.size) {
       const read = readRecord(window, cursor, position, segment.version, offset);
       if ((read instanceof Promise ? await read : read) !== null) return;
       this.#work += cursor.size;
       // The record precedes the block, or a concurrent read has added it.
       if (offset < first + block.count) continue;
-      addRecord(block, cursor, window, position);
+      key.find(cursor, window, position);
+      block.add(position, cursor.size, key.checksum, window.bytes, key.start, key.end);
     }
   }
 
@@ -177,14 +209,9 @@ export class KeyedRead {
     const block = await readBlockFile(this.state.environment.disk, segment, number);
     if (block === null || first + block.count > segment.next) return KeyBlock.empty();
     this.#work += BLOCK_BYTES + READ_WORK;
-    const header = new Uint8Array(RECORD_HEADER_BYTES);
-    await readAll(file, header, block.position(block.count - 1));
-    const view = new DataView(header.buffer);
-    const cursor = this.#cursor;
-    const isCurrent = cursor.readHeader(header, view, 0, segment.version) === null &&
-      cursor.offset === first + block.count - 1 &&
-      view.getUint32(CHECKSUM_AT) === block.lastChecksum;
-    return isCurrent ? block : KeyBlock.empty();
+    const position = block.position(block.count - 1);
+    const last = { position, offset: first + block.count - 1, checksum: block.lastChecksum };
+    return await hasRecord(file, segment.version, last) ? block : KeyBlock.empty();
   }
 
   /** Stores a block without an fsync, unless its segment is gone or space is short. */
@@ -223,22 +250,4 @@ async function readBlockFile(disk: Disk, segment: Segment, number: number) {
   } finally {
     file?.close();
   }
-}
-
-/** Adds the verified record at `position`. Its key follows the publisher (spec/wire.md §5.7). */
-function addRecord(block: KeyBlock, cursor: RecordCursor, window: FileWindow, position: number) {
-  const { bytes, view } = window;
-  const at = position - window.start;
-  let start = 0;
-  let end = 0;
-  if (cursor.isExtended) {
-    const extension = at + cursor.size - cursor.payloadBytes + BODY_PREFIX_BYTES;
-    const limit = extension + view.getUint32(extension - BODY_PREFIX_BYTES);
-    const hasKeyAt = extension + 1 + bytes[extension]!;
-    if (hasKeyAt + 1 + BODY_PREFIX_BYTES < limit && bytes[hasKeyAt] === 1) {
-      start = hasKeyAt + 1 + BODY_PREFIX_BYTES;
-      end = Math.min(limit, start + view.getUint32(hasKeyAt + 1));
-    }
-  }
-  block.add(position, cursor.size, view.getUint32(at + CHECKSUM_AT), bytes, start, end);
 }

@@ -484,3 +484,46 @@ groupTest("a lost poll gives back its claims, and takes no others", 1, async (wo
   const answers = await Promise.all(waiting);
   assertEquals(answers.map((claims) => claims.map(({ attempts }) => attempts)), [[], [1]]);
 });
+
+/** Applies a backlog of `subjects` after a restart; resolves to how often the log was read. */
+async function rebuild(world: GroupWorld, settings: DeliveryChange, subjects: readonly string[]) {
+  await publish(world, subjects);
+  await join(world, settings);
+  await world.restart();
+  let bytes = 0;
+  world.disk.beforeRead = (_, __, length) => bytes += length;
+  const applied: number[] = [];
+  while (applied.length < subjects.length) {
+    for (const claim of await pollRuns(world, 500, { maxRecords: 50 })) {
+      applied.push(claim.offset, ...claim.followers);
+      await world.group().ackRun(claim, { rest: claim.followers });
+    }
+  }
+  assertEquals(applied.sort((one, other) => one - other), [...subjects.keys()]);
+  return bytes / world.log.bytes;
+}
+
+const LONG = "x".repeat(240);
+
+groupTest(
+  "a group ordered by shard reads its log once, and ahead in a budget",
+  0,
+  async (world) => {
+    assertLess(await rebuild(world, BY_SHARD, Array(10_000).fill(LONG)), 1.4);
+    assert(world.jobEnvironment.aheadBytes > 0);
+    world.groups.tidy();
+    assertEquals(world.jobEnvironment.aheadBytes, 0);
+  },
+);
+
+groupTest("a group reads nothing ahead once that budget is used up", 0, async (world) => {
+  const used = world.jobEnvironment.budgetBytes / 8;
+  world.jobEnvironment.aheadBytes = used;
+  await rebuild(world, BY_SHARD, Array(2000).fill(LONG));
+  assertEquals(world.jobEnvironment.aheadBytes, used);
+});
+
+groupTest("subjects in random order are not read with their pages", 0, async (world) => {
+  const users = fc.sample(fc.noBias(fc.nat(499)), { numRuns: 8000, seed: 1 });
+  assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`)), 14);
+});

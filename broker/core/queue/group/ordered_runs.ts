@@ -13,6 +13,8 @@ import type { GroupTracker } from "./group_tracker.ts";
 
 /** Limits on the followers in one response. A run ends within `span` offsets of its claim. */
 export const RUNS = { records: 1000, bytes: 1024 * 1024, span: 1024 };
+/** A shorter run has large records or a slow handler, and gains nothing from reading ahead. */
+const READ_AHEAD_FOLLOWERS = 16;
 
 /** What an ack reports of its claim's followers. */
 export interface RunEnd {
@@ -44,6 +46,10 @@ export async function readFollowers(
   const wanted = [...headOf.keys()].sort((one, other) => one - other)
     .map((offset) => ({ offset, attempts: 1 }));
   const { records } = await readClaims(pages, wanted, undefined, freeBytes);
+  // The next run is read while the member handles this one.
+  if (tracker.lanes?.isOneLane && filter === null && records.length >= READ_AHEAD_FOLLOWERS) {
+    pages.readAhead(records.at(-1)!.offset + 1, records.length + 1);
+  }
 
   const followers: GroupRecord[] = [];
   const ended = new Set<number>();

@@ -7,6 +7,7 @@ import { keyIn, priorityIn } from "../journal/job_stamp.ts";
 import type { GroupTracker } from "./group_tracker.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import type { Lanes } from "./priority_lanes.ts";
+import { RUNS } from "./ordered_runs.ts";
 import type { LaneJob } from "./lookahead.ts";
 import { blockAt, type RecordPage } from "../shared/record_pages.ts";
 
@@ -21,6 +22,8 @@ const MAX_READS = 256;
  * background.
  */
 const BULK_CHECK = 1000;
+/** The offsets that one scan adds to a group's only lane: enough for a claim and its run. */
+const ONE_LANE_STEP = RUNS.span + 1;
 
 /**
  * Reads more of the log below `tail` into the group's job queues. One call at a time.
@@ -34,6 +37,7 @@ export async function scanLanes(
 ): Promise<void> {
   const { shard, pages, journal } = on;
   lanes.hasPriorities = () => journal.jobs.hasPriorities && !lanes.isOrdered;
+  if (lanes.isOneLane) return fillOneLane(on, tracker, lanes, tail);
   const place = (page: RecordPage, offset: number): void => {
     const state = tracker.stateOf(offset);
     if (state === "finished") return lanes.finished(offset);
@@ -63,6 +67,26 @@ export async function scanLanes(
   } catch (error) {
     // Retention removed the records before they were read. The next scan starts after them.
     if (!(error instanceof TrimmedError)) throw error;
+  }
+}
+
+/** Like `scanLanes`, for a group with one lane. That needs no keys, so nothing is read. */
+function fillOneLane(
+  { shard, pages }: GroupShard,
+  tracker: GroupTracker,
+  lanes: Lanes,
+  tail: number,
+): void {
+  const place = (offset: number): void => {
+    const state = pages.has(offset) ? tracker.stateOf(offset) : "finished";
+    if (state === "finished") lanes.finished(offset);
+    else lanes.place(offset, null, 0, state !== "ready");
+  };
+  for (const offset of [...lanes.unplaced].sort((one, other) => one - other)) place(offset);
+  for (let left = ONE_LANE_STEP; left > 0 && !lanes.isFull; left--) {
+    lanes.scanned = tracker.unfinishedFrom(Math.max(lanes.scanned, shard.base));
+    if (lanes.scanned >= tail) return;
+    place(lanes.scanned++);
   }
 }
 

@@ -147,7 +147,8 @@ export function withoutFirst(block: Uint8Array, name: Uint8Array): Uint8Array {
 
 /** The byte position of the header count in a record's encoded key and headers. */
 export function countAt(block: Uint8Array): number {
-  return block[0] === 1 ? 5 + new FieldReader(block, 1).uint(4) : 1;
+  if (block[0] !== 1) return 1;
+  return 5 + ((block[1]! << 24 | block[2]! << 16 | block[3]! << 8 | block[4]!) >>> 0);
 }
 
 /**

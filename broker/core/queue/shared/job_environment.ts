@@ -20,6 +20,8 @@ export interface JobEnvironment {
   usedBytes: number;
   /** The part of `usedBytes` in shards that have many failed jobs. */
   failingBytes: number;
+  /** The caches of the shards that read ahead. They take a part of the budget in addition. */
+  aheadBytes: number;
   readonly counters: JobCounters;
   /**
    * Returns a schedule's first tick after `afterMs`, or `NEVER_MS` if it has none.
@@ -34,5 +36,5 @@ export function jobEnvironment(
   budgetBytes: number = 512 * 1024 * 1024,
 ): JobEnvironment {
   const counters = { added: 0, duplicates: 0, fired: 0, refused: 0 };
-  return { budgetBytes, usedBytes: 0, failingBytes: 0, counters, nextTick };
+  return { budgetBytes, usedBytes: 0, failingBytes: 0, aheadBytes: 0, counters, nextTick };
 }

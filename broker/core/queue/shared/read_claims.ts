@@ -35,9 +35,10 @@ export async function readClaims(
   const records: ClaimedRecord[] = [];
   const empty: number[] = [];
   const limit = Math.min(Math.max(maxBytes, 1), MAX_PAYLOAD_BYTES);
+  const pageAt = pages.reader(claims);
   let bytes = 0;
   for (let at = 0; at < claims.length;) {
-    const found = pages.at(claims[at]!.offset);
+    const found = pageAt(claims[at]!.offset);
     const page = found instanceof Promise ? await found : found;
     const { first, payloads } = page;
     for (; at < claims.length; at++) {

@@ -12,6 +12,7 @@ import type { RecentRecords } from "../../stream/recent_envelopes.ts";
 import { NO_BLOCK } from "../../stream/record_batch.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
+import type { JobEnvironment } from "./job_environment.ts";
 
 /** Payload bytes per read; a single record may exceed it. */
 const PAGE_BYTES = 64 * 1024;
@@ -26,6 +27,8 @@ const MOVED_BLOCK = 64;
 const NEAR_RECORDS = 1024;
 /** Maximum size of a cached page. */
 const MAX_CACHED_BYTES = 512 * 1024;
+/** The payload of a page that is read ahead, and the part of the job memory for all such caches. */
+const AHEAD = { bytes: 384 * 1024, share: 1 / 8 };
 /** A read within `records` of one of the last `reads` reads counts as sequential. */
 const SEQUENTIAL = { records: 32, reads: 8 };
 /** Limits on the cached records that were read alone. Each holds on to a read buffer. */
@@ -63,6 +66,10 @@ export class RecordPages {
   readonly #shard: StreamShard;
   readonly #log: SegmentLog;
   readonly #journal: GroupJournal;
+  readonly #budget: JobEnvironment;
+  /** What this cache counts in `aheadBytes`, from its first read ahead until it is dropped. */
+  #aheadBytes = 0;
+  #isClosed = false;
   /** Cached pages, most recently used first. */
   #pages: RecordPage[] = [];
   /** The records that the latest searches have read from the log, by offset; newest first. */
@@ -75,10 +82,11 @@ export class RecordPages {
   #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
 
   /** `log` must be the log that stores `shard`. */
-  constructor(shard: StreamShard, log: SegmentLog, journal: GroupJournal) {
+  constructor(shard: StreamShard, log: SegmentLog, journal: GroupJournal, budget: JobEnvironment) {
     this.#shard = shard;
     this.#log = log;
     this.#journal = journal;
+    this.#budget = budget;
   }
 
   /** Whether the record at `offset` is still stored, in the stream or as a copy in the journal. */
@@ -88,13 +96,42 @@ export class RecordPages {
 
   /** A page that holds the committed record at `offset`. @throws {StorageError} */
   at(offset: number): RecordPage | Promise<RecordPage> {
+    return this.#withoutLog(offset) ?? this.#readOnce(offset);
+  }
+
+  /**
+   * Like `at`, for a caller that asks for the ascending offsets of `wanted` in turn. If they lie in
+   * more places than the cache has pages, only these records are read.
+   */
+  reader(wanted: readonly { readonly offset: number }[]): RecordPages["at"] {
+    const isGap = ({ offset }: { offset: number }, at: number): boolean =>
+      at > 0 && offset - wanted[at - 1]!.offset > SEQUENTIAL.records;
+    if (wanted.filter(isGap).length < MAX_PAGES) return (offset) => this.at(offset);
+    // Kept here too, since concurrent readers evict each other's records from the cache.
+    let picked: ReadonlyMap<number, LogRecord> = new Map();
+    const pick = async (first: number): Promise<RecordPage> => {
+      const offsets = wanted.map(({ offset }) => offset).filter((offset) => offset >= first);
+      const records = await this.#log.pick(offsets);
+      if (records.length === 0) return await this.at(first);
+      picked = new Map(records.map((record) => [record.offset, record]));
+      this.#keepFound(picked);
+      return this.#pageOf(first, records.slice(0, 1));
+    };
+    return (offset) => {
+      const record = picked.get(offset);
+      return record ? this.#pageOf(offset, [record]) : this.#withoutLog(offset) ?? pick(offset);
+    };
+  }
+
+  /** Like `at`; `null` if the log must be read. */
+  #withoutLog(offset: number): RecordPage | Promise<RecordPage> | null {
     const known = this.#pages.findIndex((page) => holds(page, offset));
     if (known === 0) return this.#pages[0]!;
     if (known > 0) return this.#keep(this.#pages.splice(known, 1)[0]!);
     if (this.#journal.jobs.moved.has(offset)) return this.#readMoved(offset);
     const recent = this.#shard.recent(offset);
     if (recent !== null) return this.#keep(recent);
-    return this.#singles.get(offset) ?? this.#matchedAt(offset) ?? this.#readOnce(offset);
+    return this.#singles.get(offset) ?? this.#matchedAt(offset);
   }
 
   /**
@@ -124,9 +161,7 @@ export class RecordPages {
     for (const record of records) {
       if (matches(blockOf(record))) found.set(record.offset, record);
     }
-    if (found.size > 0 && bytesOf(records) <= MAX_CACHED_BYTES) {
-      this.#matched = [found, ...this.#matched.slice(0, MAX_PAGES - 1)];
-    }
+    if (found.size > 0 && bytesOf(records) <= MAX_CACHED_BYTES) this.#keepFound(found);
     return { offsets: [...found.keys()], next };
   }
 
@@ -137,10 +172,49 @@ export class RecordPages {
     return "stored" in page ? originOf(page.stored[offset - page.first]!) : page;
   }
 
+  /** Starts to read a page, unless the `count` records from `from` on are in memory. */
+  readAhead(from: number, count: number): void {
+    let first = from;
+    for (let page = this.#cached(first); page !== undefined; page = this.#cached(first)) {
+      first = page.first + page.payloads.length;
+    }
+    const { base, tail: until } = this.#shard;
+    if (first < base || first >= Math.min(from + count, until) || this.#reading !== null) return;
+    if (this.#shard.recent(first) !== null || !this.#mayReadAhead()) return;
+    const reading = this.#read(first, { until, maxBytes: AHEAD.bytes });
+    // The poll that needs these records reads them again, and reports the error.
+    this.#share(first, reading.then((page) => this.#keep(page))).catch(() => {});
+  }
+
+  #mayReadAhead(): boolean {
+    if (this.#aheadBytes > 0) return true;
+    const bytes = MAX_PAGES * MAX_CACHED_BYTES;
+    const { aheadBytes, budgetBytes } = this.#budget;
+    if (this.#isClosed || aheadBytes + bytes > AHEAD.share * budgetBytes) return false;
+    this.#aheadBytes = bytes;
+    this.#budget.aheadBytes += bytes;
+    return true;
+  }
+
+  #cached(offset: number): RecordPage | undefined {
+    return this.#pages.find((page) => holds(page, offset));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.dropCache();
+  }
+
   dropCache(): void {
+    this.#budget.aheadBytes -= this.#aheadBytes;
+    this.#aheadBytes = 0;
     this.#pages = [];
     this.#matched = [];
     this.#singles.clear();
+  }
+
+  #keepFound(found: ReadonlyMap<number, LogRecord>): void {
+    this.#matched = [found, ...this.#matched.slice(0, MAX_PAGES - 1)];
   }
 
   /** A page of only the record at `offset`, if a search has just read that record. */
@@ -160,11 +234,16 @@ export class RecordPages {
       const page = await running.page.catch(() => null);
       return page !== null && holds(page, first) ? page : await this.at(first);
     }
-    const page: Promise<RecordPage> = this.#readAround(first).finally(() => {
+    return await this.#share(first, this.#readAround(first));
+  }
+
+  /** Lets the readers near `first` wait for `reading`. */
+  #share(first: number, reading: Promise<RecordPage>): Promise<RecordPage> {
+    const page: Promise<RecordPage> = reading.finally(() => {
       if (this.#reading?.page === page) this.#reading = null;
     });
     this.#reading = { first, page };
-    return await page;
+    return page;
   }
 
   /** Reads on from `offset`; or, for a reader that goes backwards, the page that ends there. */

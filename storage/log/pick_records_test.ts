@@ -1,0 +1,58 @@
+// Reads cost about what they return (spec/storage.md §9).
+
+import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
+import fc from "fast-check";
+import { SimulatedDisk } from "../disk/simulated_disk.ts";
+import { CorruptionError } from "../storage_error.ts";
+import { SegmentLog } from "./segment_log.ts";
+import { environmentOn } from "./testing/environment_fixture.ts";
+
+async function logOf(disk: SimulatedDisk, sizes: readonly number[], settings = {}) {
+  const log = await SegmentLog.open(environmentOn(disk, settings), "/log", "log");
+  await log.append(sizes.map((size, at) => ({ payload: new Uint8Array(size).fill(at) })));
+  return log;
+}
+
+Deno.test("picked records are the first of those that a read returns", async () => {
+  const sizes = fc.array(fc.nat(3000), { minLength: 1, maxLength: 200, size: "max" });
+  await fc.assert(
+    fc.asyncProperty(sizes, fc.uniqueArray(fc.nat(210), { minLength: 1 }), async (sizes, some) => {
+      const log = await logOf(new SimulatedDisk(), sizes);
+      const offsets = some.sort((one, other) => one - other);
+      const { records } = await log.read(0, {});
+      assertEquals(
+        await log.pick(offsets),
+        records.filter(({ offset }) => offsets.includes(offset)),
+      );
+      await log.close();
+    }),
+    { numRuns: 50 },
+  );
+});
+
+Deno.test("picking stops before a damaged record, which a read reports", async () => {
+  const disk = new SimulatedDisk();
+  const log = await logOf(disk, Array(100).fill(1000));
+  const path = disk.paths().find((each) => each.endsWith(".log"))!;
+  const bytes = disk.bytes(path);
+  disk.setBytes(path, bytes.with(bytes.indexOf(50, 51_000) + 100, 0));
+  assertEquals((await log.pick([10, 30, 50, 70])).map(({ offset }) => offset), [10, 30]);
+  await assertRejects(() => log.read(50, {}), CorruptionError);
+  await log.close();
+});
+
+Deno.test("neither a page nor scattered records read much more than themselves", async () => {
+  const disk = new SimulatedDisk();
+  const log = await logOf(disk, Array(10_000).fill(256));
+  let bytes = 0;
+  disk.beforeRead = (_, __, length) => bytes += length;
+  for (const limits of [{ maxRecords: 1000 }, { maxBytes: 64 * 1024 }, { maxBytes: 1 << 20 }]) {
+    bytes = 0;
+    const { records } = await log.read(17, limits);
+    assertLess(bytes, 1.5 * 256 * records.length);
+  }
+  bytes = 0;
+  const picked = await log.pick(Array.from({ length: 50 }, (_, at) => 200 * at));
+  assert(picked.length === 50 && bytes < 50 * 5000, `${bytes} bytes were read`);
+  await log.close();
+});
