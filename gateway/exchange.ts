@@ -122,18 +122,15 @@ export class Exchange {
 
   /**
    * Runs a read whose result may be large, once there is memory for it, and counts the result until
-   * `release`. `bytes` is its expected size, or `null`. `exceeds` may tell, more cheaply than the
-   * read, that the result would be above a limit. @throws {Problem}
+   * `release`. `bytes` is its expected size, or `null`. @throws {Problem}
    */
   async read<Result>(
     bytes: number | null,
     read: () => Promise<Result>,
     sizeOf: (result: Result) => number,
-    exceeds?: (limitBytes: number) => Promise<boolean> | undefined,
   ): Promise<Result> {
     let kept: { readonly result: Result } | undefined;
     await this.#memory.admit(bytes, async (limitBytes) => {
-      if (limitBytes < Infinity && await exceeds?.(limitBytes)) return false;
       const result = await read();
       const resultBytes = sizeOf(result);
       // The result is in memory by now, and reading it again would double the work.

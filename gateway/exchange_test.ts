@@ -21,17 +21,3 @@ Deno.test("a result above its limit is read again only near exhaustion", async (
     assertEquals([reads, chargedBytes], [expectedReads, 11]);
   }
 });
-
-Deno.test("a result that is known to be above its limit is not read as a small one", async () => {
-  let limitBytes = 0;
-  const request = { socket: new EventEmitter() } as HttpRequest;
-  const exchange = new Exchange(request, new EventEmitter() as ServerResponse, {
-    isNearExhaustion: false,
-    charge() {},
-    moved() {},
-    admit: async (_, fetch) => await fetch(limitBytes = 10) || await fetch(limitBytes = Infinity),
-    close() {},
-  });
-  const read = () => Promise.resolve(limitBytes);
-  assertEquals(await exchange.read(null, read, () => 11, () => Promise.resolve(true)), Infinity);
-});
