@@ -280,8 +280,8 @@ export class Gateway {
       smallCaches: this.#smallCaches,
     };
     if (!route.readsPayloads) return await route.handle(call);
-    const exceeds = (bytes: number) => route.exceeds?.(call, bytes);
-    return await exchange.read(null, () => route.handle(call), lengthOf, exceeds);
+    const expectedBytes = await route.expectedBytes?.(call) || null;
+    return await exchange.read(expectedBytes, () => route.handle(call), lengthOf);
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {

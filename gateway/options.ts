@@ -21,8 +21,8 @@ export interface CallerRules {
   takeConnection(): (() => void) | string;
   /** The size of a cached value; 0 if there is none, `null` if this broker cannot tell. */
   valueBytes?(namespace: string, cache: string, key: string): number | null;
-  /** Whether the first record of a page exceeds `bytes`; `false` if this broker cannot tell. */
-  startsAbove?(namespace: string, stream: string, page: PageStart, bytes: number): Promise<boolean>;
+  /** The memory that a page takes if it begins with a large record; otherwise or if unknown, 0. */
+  largePageBytes?(namespace: string, stream: string, page: PageStart): Promise<number>;
 }
 
 /** Where a page begins. Without `from`, at the oldest record. */

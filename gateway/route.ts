@@ -64,8 +64,8 @@ export interface Route<Query = unknown, Body = unknown> {
    * memory, and may be called twice. It holds that memory while it runs, so it must not long-poll.
    */
   readonly readsPayloads?: true;
-  /** With `readsPayloads`: whether the response is known to be above `bytes`. */
-  exceeds?(call: Call<Query, Body>, bytes: number): Promise<boolean> | undefined;
+  /** With `readsPayloads`: the memory that the handler takes; 0 or `undefined` if unknown. */
+  expectedBytes?(call: Call<Query, Body>): Promise<number> | undefined;
   /** If set, a request with `Idempotency-Key` is refused, with this advice in the error. */
   readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;

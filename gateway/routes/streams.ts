@@ -276,10 +276,10 @@ const read = route({
       }).meta({ title: "RecordPage" }),
     ],
   },
-  exceeds({ rules, params, query }, bytes) {
+  expectedBytes({ rules, params, query }) {
     const { namespace = "default", shard = 0, from, subject, last } = query;
     if ((subject ?? last) !== undefined) return undefined;
-    return rules?.startsAbove?.(namespace, params["stream"]!, { shard, from }, bytes);
+    return rules?.largePageBytes?.(namespace, params["stream"]!, { shard, from });
   },
   async handle({ felix, params, query, namesLogs, signal }) {
     const { shard, from, logId, subject, last, limit, encoding } = query;

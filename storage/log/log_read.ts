@@ -319,6 +319,31 @@ export function recordBefore(
   });
 }
 
+/** The unverified size of the record at `offset` if that is above `minBytes`; otherwise 0. */
+export async function sizeIfAbove(
+  state: LogState,
+  offset: number,
+  minBytes: number,
+): Promise<number> {
+  if (state.closed || offset < state.base || offset >= state.readable) return 0;
+  const segment = state.segmentOf(offset);
+  const live = segment === state.active ? state.active.index : null;
+  return await state.environment.openSegments.use(segment.path, async (open) => {
+    const index = live ?? (open.index ??= await loadIndex(state, segment, open.file));
+    let { offset: at, position } = index.find(offset);
+    if ((index.positionAfter(offset) ?? segment.bytes) - position <= minBytes) return 0;
+    const window = new FileWindow(open.file, segment.bytes, MIN_WINDOW_BYTES);
+    for (;; at++) {
+      if (!window.holds(position, RECORD_HEADER_BYTES)) {
+        await window.load(position, RECORD_HEADER_BYTES);
+      }
+      const size = claimedSize(window.view, position - window.start);
+      if (at === offset) return size > minBytes ? size : 0;
+      position += size;
+    }
+  });
+}
+
 /** Loads the index of a sealed segment from its file, or rebuilds it if the file is unusable. */
 async function loadIndex(state: LogState, segment: Segment, file: DiskFile): Promise<SparseIndex> {
   const { disk, settings } = state.environment;

@@ -41,6 +41,17 @@ Deno.test("picking stops before a damaged record, which a read reports", async (
   await log.close();
 });
 
+Deno.test("the size of a large record is known without reading it", async () => {
+  const disk = new SimulatedDisk();
+  const log = await logOf(disk, [1, 1, 600_000, 1, 5000, 1]);
+  let bytes = 0;
+  disk.beforeRead = (_, __, length) => bytes += length;
+  const sizes = await Promise.all([0, 1, 2, 3, 5, 6].map((at) => log.sizeIfAbove(at, 100_000)));
+  assertEquals(sizes, [0, 0, 600_028, 0, 0, 0]);
+  assertLess(bytes, 30_000);
+  await log.close();
+});
+
 Deno.test("neither a page nor scattered records read much more than themselves", async () => {
   const disk = new SimulatedDisk();
   const log = await logOf(disk, Array(10_000).fill(256));

@@ -16,7 +16,7 @@ import type { Generations } from "./metadata/generations.ts";
 import type { Landmarks } from "./metadata/landmarks.ts";
 import type { BodyShape } from "./log_bodies.ts";
 import { pickRecords } from "./pick_records.ts";
-import { readBodies, readLog, readRun, readSome } from "./log_read.ts";
+import { readBodies, readLog, readRun, readSome, sizeIfAbove } from "./log_read.ts";
 import type { BodyPage, LogPage, ReadLimits, RunPage } from "./log_read.ts";
 import type { LogState } from "./log_state.ts";
 import { openLog } from "./open_log.ts";
@@ -345,6 +345,14 @@ export class SegmentLog {
    */
   pick(offsets: readonly number[]): Promise<LogPage["records"]> {
     return pickRecords(this.#state, offsets);
+  }
+
+  /**
+   * Estimates the stored size of the record at `offset` without reading it. Resolves to 0 unless
+   * that is above `minBytes`. @throws {StorageError}
+   */
+  sizeIfAbove(offset: number, minBytes: number): Promise<number> {
+    return sizeIfAbove(this.#state, offset, minBytes);
   }
 
   /**

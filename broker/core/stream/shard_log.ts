@@ -351,6 +351,11 @@ export class ShardLog {
     return this.#log.read(from, limits);
   }
 
+  /** See `SegmentLog.sizeIfAbove`. @throws {StorageError} */
+  sizeIfAbove(offset: number, minBytes: number): Promise<number> {
+    return this.#log.sizeIfAbove(offset, minBytes);
+  }
+
   #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
     this.#log.checkSpace(envelope.payloadBytes);
     // Pass the expected offset, `base`, so that the log refuses the append if another record took

@@ -2,9 +2,10 @@
 // request of several batches, and a caller's connections (spec/http.md §5, §8).
 
 import type { CallerRules } from "@felix/gateway";
+import { MAX_RECORD_BYTES } from "@felix/wire";
 import { AuthRefused } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
-import { readPage } from "../../core/mod.ts";
+import { SMALL_BYTES } from "../../memory/send_memory.ts";
 import { cacheShardOf } from "../caches/cache_shard.ts";
 import type { BrokerContext } from "../context.ts";
 import { valueBytes } from "../output/expected_bytes.ts";
@@ -16,6 +17,8 @@ import {
 } from "../streams/subject_permissions.ts";
 
 const GATEWAY = { readsCodes: true, readsHeaders: true };
+/** A record is copied about this often on its way from the log to an HTTP response. */
+const PAGE_COPIES = 8;
 const UNCOUNTED = (): void => {};
 
 /** The rules for a token; `null` if it is refused, as its requests then are. */
@@ -43,14 +46,13 @@ export async function callerRules(
       const isElsewhere = cache.elsewhere.has(cacheShardOf(key, cache.definition.shards));
       return isElsewhere ? null : valueBytes(cache, key);
     },
-    async startsAbove(namespace, name, { shard: index, from }, bytes) {
+    async largePageBytes(namespace, name, { shard: index, from }) {
       const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
       const mayRead = grants.allows("stream.read", `stream:${objectPath(tenant, namespace, name)}`);
-      if (!mayRead || !shard?.active || shard.log === null) return false;
-      const first = { from: from ?? shard.base, end: Infinity, maxRecords: 1, maxBytes: 1 };
+      if (!mayRead || !shard?.active || shard.log === null) return 0;
       // The read itself reports any error.
-      const page = await readPage(shard, first).catch(() => null);
-      return page?.kind === "page" && (page.records[0]?.payload.length ?? 0) > bytes;
+      const bytes = await shard.log.sizeIfAbove(from ?? shard.base, SMALL_BYTES).catch(() => 0);
+      return PAGE_COPIES * Math.min(bytes, MAX_RECORD_BYTES);
     },
     takeConnection() {
       const quota = context.quotas?.of(grants);
