@@ -21,8 +21,8 @@ import type {
 import type { ValueOptions } from "./typed/handle_source.ts";
 import { typedCache } from "./typed/typed_cache.ts";
 import { typedStream } from "./typed/typed_stream.ts";
-import { ValidationTurns } from "./typed/validation_turns.ts";
-import { Values } from "./typed/values.ts";
+import { ValidationTurns } from "./values/validation_turns.ts";
+import { Values } from "./values/values.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
 import { checkLimits, checkShards, Creator, type Wanted } from "./create/creation.ts";
 import { InvalidArgumentError, TimeoutError, UnsupportedError } from "./errors/classes.ts";

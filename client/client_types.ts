@@ -12,7 +12,8 @@ import type {
 import type { FeatureName } from "./config/features.ts";
 import type { HandleSource } from "./typed/handle_source.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
-import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
+import type { QueueHandle, QueueOptions, QueueSummary } from "./jobs/queue_types.ts";
+import type { SchemaInput } from "./values/value_types.ts";
 import type { ClientStatus } from "./hooks.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { CreateTokenOptions } from "./token/user_token.ts";

@@ -89,6 +89,7 @@ export type {
   WorkerStats,
 } from "./groups/worker/worker_types.ts";
 export type * from "./jobs/queue_types.ts";
+export type * from "./values/value_types.ts";
 export type {
   ConnectOptions,
   ControlPlaneAccess,

@@ -10,7 +10,7 @@
 
 import type { FelixClient } from "../client_types.ts";
 import { checkTimeout } from "../call/call_guard.ts";
-import { refuse } from "../jobs/job_content.ts";
+import { refuse } from "../internal/arguments.ts";
 import { Backend } from "./bullmq/backend.ts";
 import { ClientSource } from "./bullmq/client_source.ts";
 import { SharedQueue } from "./bullmq/shared_queue.ts";

@@ -6,7 +6,7 @@
  */
 
 import { connect } from "../connect.ts";
-import { refuse } from "../jobs/job_content.ts";
+import { refuse } from "../internal/arguments.ts";
 import { builtin } from "../runtime/fetch.ts";
 import { environmentVariable } from "../runtime/runtime.ts";
 import { bullmqBackend, type BullmqOptions } from "./bullmq.ts";

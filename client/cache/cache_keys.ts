@@ -3,7 +3,7 @@
 
 import { inParts } from "../call/timed_out.ts";
 import { requireText } from "../internal/bytes.ts";
-import { checkNumber } from "../groups/worker/worker_options.ts";
+import { checkNumber } from "../internal/arguments.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";

@@ -9,7 +9,7 @@ import type { RecordReference } from "../groups/claim_types.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
-import { JSON_CODEC } from "./job_content.ts";
+import { JSON_CODEC } from "../values/codec.ts";
 import type { ParentPlace } from "./job_meta.ts";
 import type { Jobs } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";

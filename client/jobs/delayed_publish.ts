@@ -4,7 +4,8 @@
 import type { PublishOptions, PublishResult } from "../publish/publish_options.ts";
 import type { RecordBlocks } from "../publish/record_blocks.ts";
 import type { Route } from "../routing/route.ts";
-import { contentOf, refuse } from "./job_content.ts";
+import { contentOf } from "./job_content.ts";
+import { refuse } from "../internal/arguments.ts";
 import type { Jobs } from "./jobs.ts";
 
 /** The records of one publish, and their shard by number or routing key. */

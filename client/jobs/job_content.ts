@@ -1,41 +1,14 @@
-// Converts an application's data and options to jobs, and back. Any job that a broker would reject
+// Converts an application's payloads and options to jobs. Any job that a broker would reject
 // is rejected here first, because the jobs of several calls share one request.
 
 import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
 import { MAX_PRIORITY, requestedPriority } from "@felix/wire/internal";
-import { fromJson, requireKey, requireText, toBytes } from "../internal/bytes.ts";
-import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
+import { refuse, whole } from "../internal/arguments.ts";
+import { requireKey, requireText } from "../internal/bytes.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import { checkNumber } from "../groups/worker/worker_options.ts";
-import { ValueSlab } from "../internal/value_slab.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import { lostIn } from "./json_losses.ts";
-import type { JobCodec, JobName, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
-
-const encoder = new TextEncoder();
-const slab = new ValueSlab();
-
-/** The default codec; `undefined` is the empty payload. */
-export const JSON_CODEC: JobCodec = {
-  encode: (value) => JSON.stringify(value) ?? "",
-  decode: (bytes) => bytes.length === 0 ? undefined : fromJson(bytes),
-};
-
-/** Throws `problem` as an `InvalidArgumentError`, unless it is `null`. */
-export function refuse(problem: string | null, operation: string): void {
-  if (problem !== null) throw new InvalidArgumentError({ message: problem, operation });
-}
-
-/** Validates that a value is an integer in a range. @throws {InvalidArgumentError} */
-export function whole(
-  value: number,
-  name: string,
-  least: number,
-  max: number,
-  operation: string,
-): number {
-  return checkNumber(value ?? NaN, name, 0, { least, most: max, whole: true }, operation);
-}
+import type { JobName, JobOptions } from "./queue_types.ts";
 
 /** An id or a key as text; an integer becomes its digits. @throws {InvalidArgumentError} */
 export function textOf(
@@ -57,108 +30,6 @@ export function textOf(
 export function milliseconds(value: number, name: string, operation: string): bigint {
   const rounded = typeof value === "number" ? Math.ceil(value) : NaN;
   return BigInt(whole(rounded, name, 0, JOB_LIMITS.timeMs, operation));
-}
-
-/** @throws {InvalidArgumentError} unless `schema` is absent or a Standard Schema */
-export function checkSchema(schema: JobSchema<unknown> | undefined, operation: string): void {
-  const isSchema = schema === undefined || typeof schema?.["~standard"]?.validate === "function";
-  refuse(isSchema ? null : "schema must implement Standard Schema", operation);
-}
-
-/** Encodes a value; calls `warn` if the default codec loses data. @throws {InvalidArgumentError} */
-export function encode(
-  codec: JobCodec,
-  value: unknown,
-  operation: string,
-  warn?: (message: string) => void,
-): Uint8Array {
-  try {
-    const encoded = codec.encode(value);
-    if (typeof encoded === "string") {
-      const lost = warn && codec === JSON_CODEC && lostIn(value, encoded);
-      if (lost) warn(`${operation}: JSON does not preserve ${lost}; use plain data, or a codec`);
-      // Try a buffer of one byte per character first: it is enough for ASCII, and most JSON is
-      // ASCII.
-      const bytes = slab.take(encoded.length);
-      if (encoder.encodeInto(encoded, bytes).read === encoded.length) return bytes;
-    }
-    const bytes = toBytes(encoded, operation);
-    // The job is sent later, and the codec or the caller may reuse its buffer by then.
-    return typeof encoded === "string" ? bytes : new Uint8Array(bytes);
-  } catch (cause) {
-    throw new InvalidArgumentError({ message: `cannot be encoded: ${cause}`, operation, cause });
-  }
-}
-
-/**
- * Decodes `bytes` to `{ [name]: value }`; `{}` if there is no value or it cannot be decoded. Empty
- * bytes stand for `undefined`, except in a job's data, which always passes through the codec.
- */
-export function decoded(codec: JobCodec, name: string, bytes: Uint8Array | undefined): object {
-  try {
-    const value = bytes && (bytes.length > 0 || name === "data") ? codec.decode(bytes) : undefined;
-    return value === undefined ? {} : { [name]: value };
-  } catch {
-    return {};
-  }
-}
-
-/** The output of a schema. @throws {InvalidArgumentError} it reported issues */
-function outputOf<Data>(result: SchemaResult<Data>, operation: string, hint = ""): Data {
-  if (!result.issues) return result.value;
-  const problems = result.issues.map(({ path = [], message }) => {
-    const names = path.map((part) => String(typeof part === "object" ? part.key : part));
-    return `${["data", ...names].join(".")}: ${message}`;
-  });
-  const message = problems.join("; ") + hint;
-  throw new InvalidArgumentError({ message, operation, cause: result.issues });
-}
-
-/** Decodes a stored job's data and applies `schema`. A permanent error would recur in a retry. */
-export async function checkedData<Data>(
-  codec: JobCodec,
-  schema: JobSchema<Data>,
-  payload: Uint8Array,
-  operation: string,
-): Promise<{ data: Data } | { error: unknown; isPermanent: boolean }> {
-  let isPermanent = true;
-  try {
-    const stored = codec.decode(payload);
-    // If the validator itself throws, the data may still be valid.
-    isPermanent = false;
-    const result = await schema["~standard"].validate(stored);
-    isPermanent = true;
-    return { data: outputOf(result, operation) };
-  } catch (error) {
-    return { error, isPermanent };
-  }
-}
-
-/**
- * Validates `data` as a worker will see it, decoded from `payload`. Returns a promise only if the
- * schema is asynchronous or the data is invalid. @throws {InvalidArgumentError}
- */
-export function validateStored(
-  { "~standard": standard }: JobSchema<unknown>,
-  codec: JobCodec,
-  data: unknown,
-  payload: Uint8Array,
-  operation: string,
-): void | Promise<void> {
-  let stored: unknown;
-  try {
-    stored = codec.decode(payload);
-  } catch (cause) {
-    throw new InvalidArgumentError({ message: `cannot be decoded: ${cause}`, operation, cause });
-  }
-  const explain = async (result: SchemaResult<unknown>): Promise<void> => {
-    if (!result.issues) return;
-    outputOf(await standard.validate(data), operation);
-    outputOf(result, operation, " (after encoding; change the schema, or pass a codec)");
-  };
-  const result = standard.validate(stored);
-  if ("then" in result) return result.then(explain);
-  if (result.issues) return explain(result);
 }
 
 /** The key under which a request's options have its deadline, on the monotonic clock. */

@@ -3,7 +3,7 @@
 
 import type { JobState as WireJobState } from "@felix/wire";
 import { ClosedError } from "../errors/classes.ts";
-import { refuse, whole } from "./job_content.ts";
+import { refuse, whole } from "../internal/arguments.ts";
 import { infoOf } from "./job_handle.ts";
 import type { QueueLink } from "./queue_link.ts";
 import { tooOld } from "./queue_settings.ts";

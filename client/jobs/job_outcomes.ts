@@ -5,10 +5,11 @@ import { JOB_LIMITS } from "@felix/wire";
 import type { AckOutcome } from "../groups/claim_types.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
 import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
-import { encode, JSON_CODEC } from "./job_content.ts";
+import { encode, JSON_CODEC } from "../values/codec.ts";
 import { checkBackoff } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
-import type { JobBackoff, JobCodec } from "./queue_types.ts";
+import type { JobBackoff } from "./queue_types.ts";
+import type { JobCodec } from "../values/value_types.ts";
 
 /** The back-off if neither a job, its worker nor its queue has one. */
 export const DEFAULT_BACKOFF: JobBackoff = { baseMs: 1000 };

@@ -11,20 +11,10 @@ import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { blocksOf } from "../publish/record_blocks.ts";
 import type { CallOptions } from "../types.ts";
-import {
-  checkSchema,
-  contentOf,
-  decoded,
-  encode,
-  explainStrict,
-  isStrict,
-  JSON_CODEC,
-  milliseconds,
-  refuse,
-  textOf,
-  validateStored,
-  whole,
-} from "./job_content.ts";
+import { checkSchema, validateStored } from "../values/schema.ts";
+import { contentOf, explainStrict, isStrict, milliseconds, textOf } from "./job_content.ts";
+import { decoded, encode, JSON_CODEC } from "../values/codec.ts";
+import { refuse, whole } from "../internal/arguments.ts";
 import { inParts } from "../call/timed_out.ts";
 import { claimJobs, FelixJobClaim } from "./job_claims.ts";
 import { FelixJob } from "./job_handle.ts";
@@ -43,6 +33,7 @@ import {
   tooOld,
 } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
+import type { JobSchema } from "../values/value_types.ts";
 import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
 import type { ChildQueue } from "./steps/children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
@@ -71,7 +62,7 @@ export class FelixQueue<Data, Result, Input = Data>
   readonly name: string;
   readonly #link: QueueLink;
   readonly #core: ClientCore;
-  readonly #schema: types.JobSchema<Data> | undefined;
+  readonly #schema: JobSchema<Data> | undefined;
 
   constructor(jobs: Jobs, scope: GroupScope, { schema, codec }: types.QueueOptions<Data>) {
     checkSchema(schema, "queue");

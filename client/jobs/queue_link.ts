@@ -17,7 +17,7 @@ import {
 } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import type { Jobs } from "./jobs.ts";
-import type { JobCodec } from "./queue_types.ts";
+import type { JobCodec } from "../values/value_types.ts";
 import type { WaitLink } from "./result_waits.ts";
 import { isPassing } from "../groups/worker/worker_plan.ts";
 

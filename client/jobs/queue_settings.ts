@@ -6,7 +6,7 @@ import { OutcomeUnknownError, UnsupportedError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { didYouMean } from "../internal/nearest.ts";
 import type { CallOptions } from "../types.ts";
-import { refuse, whole } from "./job_content.ts";
+import { refuse, whole } from "../internal/arguments.ts";
 import type { PollRate } from "../groups/polls.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { QueueRetention, QueueSettings } from "./queue_types.ts";

@@ -2,7 +2,8 @@
 
 import type { GroupWorker, GroupWorkerOptions, Verdict } from "../groups/worker/worker_types.ts";
 import type { HeadersLike } from "../publish/record_blocks.ts";
-import type { BytesLike, CallOptions } from "../types.ts";
+import type { CallOptions } from "../types.ts";
+import type { JobCodec, JobSchema } from "../values/value_types.ts";
 
 /**
  * The state of a job. `parked`: the job waits for children, a value or the end of a sleep.
@@ -19,42 +20,10 @@ export type JobState =
   | "cancelled"
   | "expired";
 
-/** The result of validating a value with a Standard Schema. */
-export type SchemaResult<Data> =
-  | { readonly value: Data; readonly issues?: undefined }
-  | {
-    readonly issues: readonly {
-      readonly message: string;
-      readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-    }[];
-  };
-
-/** A schema of Zod, Valibot, ArkType or any other library that implements Standard Schema. */
-export interface JobSchema<Data> {
-  /** The Standard Schema property that validates a value. */
-  readonly "~standard": {
-    readonly validate: (value: unknown) => SchemaResult<Data> | Promise<SchemaResult<Data>>;
-  };
-}
-
-/** The part of a Standard Schema that declares the type it accepts. */
-export interface SchemaInput<Input> {
-  /** The Standard Schema property that declares the input type. */
-  readonly "~standard": { readonly types?: { readonly input: Input } | undefined };
-}
-
 /**
  * A job id or key. An integer is equivalent to its decimal string, and is read back as that string.
  */
 export type JobName = string | number | bigint;
-
-/** Converts job data and results to bytes and back. */
-export interface JobCodec {
-  /** Encodes a value; a returned string is stored as UTF-8. */
-  encode(value: unknown): BytesLike;
-  /** Decodes stored bytes. If it throws, the job becomes a dead letter. */
-  decode(bytes: Uint8Array): unknown;
-}
 
 /**
  * How long a queue retains jobs that have ended; `null` or absent means no queue-specific limit.

@@ -4,7 +4,7 @@
 import { CHILD_ID_PREFIX, JOB_LIMITS } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
-import { refuse } from "./job_content.ts";
+import { refuse } from "../internal/arguments.ts";
 import type { JobLogLine } from "./queue_types.ts";
 
 /** Identifies the child jobs of one `children` call. */

@@ -3,7 +3,7 @@
 // reference shows each `@signature` in place of its declaration.
 
 import type { FullCacheHandle, IterableCacheHandle } from "../cache/cache_handle.ts";
-import type { JobCodec, JobSchema, SchemaInput } from "../jobs/queue_types.ts";
+import type { JobCodec, JobSchema, SchemaInput } from "../values/value_types.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { TypedCache } from "./cache_types.ts";
 import type { TypedStream } from "./stream_types.ts";

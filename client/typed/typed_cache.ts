@@ -8,15 +8,10 @@ import type { CacheWatch, WatchItem } from "../cache/watch_types.ts";
 import { guarded } from "../call/call_guard.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { TypedCache, TypedMirror, TypedWatch, TypedWatchItem } from "./cache_types.ts";
-import {
-  dataOf,
-  mapped,
-  type Outcome,
-  overlay,
-  TYPED_MAP,
-  type Values,
-  withData,
-} from "./values.ts";
+import { dataOf, type Outcome, TYPED_MAP, withData } from "../values/outcome.ts";
+import { mapped } from "../internal/iterators.ts";
+import { overlay } from "./overlay.ts";
+import type { Values } from "../values/values.ts";
 
 /**
  * How often `getOrSet` replaces an invalid value, which a program of another version may restore.

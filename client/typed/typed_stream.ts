@@ -3,14 +3,17 @@
 
 import type { BatchGroupHandle } from "../groups/group_types.ts";
 import { checkHandler } from "../groups/worker/worker_options.ts";
-import { refuse } from "../jobs/job_content.ts";
+import { refuse } from "../internal/arguments.ts";
 import type { Batcher } from "../publish/batcher.ts";
 import type { IdempotentProducer } from "../publish/producer_types.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { ShardedSubscription, ShardItem } from "../subscribe/sharded_types.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
 import type * as types from "./stream_types.ts";
-import { mapped, overlay, type Values, withData } from "./values.ts";
+import { mapped } from "../internal/iterators.ts";
+import { overlay } from "./overlay.ts";
+import type { Values } from "../values/values.ts";
+import { withData } from "../values/outcome.ts";
 
 interface Stored {
   readonly payload: Uint8Array;

@@ -75,6 +75,13 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
 /** Subpackages: their parent may import them, but they may not import it. */
 const SUBPACKAGES = Object.keys(PACKAGE_RULES).filter((pkg) => pkg.includes("/"));
 
+/** Folders of a package, each with the folders of that package that it must not import. */
+const LAYERS: Readonly<Record<string, readonly string[]>> = {
+  "client/values/": ["client/jobs/", "client/stream/", "client/cache/", "client/typed/"],
+  "client/jobs/": ["client/typed/"],
+  "client/typed/": ["client/jobs/"],
+};
+
 /** Extra packages that a test may import. */
 const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/qmux"];
 
@@ -116,6 +123,10 @@ function allows(packages: readonly string[], specifier: string): boolean {
 
 /** Why a reference between two files of this repository is refused; `null` when it is allowed. */
 function checkFileImport(from: string, to: string): string | null {
+  for (const [folder, others] of Object.entries(LAYERS)) {
+    const other = others.find((other) => to.startsWith(other));
+    if (from.startsWith(folder) && other !== undefined) return `${folder} must not import ${other}`;
+  }
   const pkg = packageOf(from);
   const target = packageOf(to);
   if (target === pkg || SIMULATED_SERVERS.test(from)) return null;

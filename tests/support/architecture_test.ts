@@ -80,6 +80,9 @@ const refused: [string, string, string][] = [
     "broker/replication imports broker/peers/mod.ts",
   ],
   ["controlplane/a.ts", "@felix/broker", "controlplane must not depend on broker"],
+  ["client/values/a.ts", "../jobs/b.ts", "client/values/ must not import client/jobs/"],
+  ["client/jobs/steps/a.ts", "../../typed/b.ts", "client/jobs/ must not import client/typed/"],
+  ["client/typed/a.ts", "../jobs/b.ts", "client/typed/ must not import client/jobs/"],
   ["client/a.ts", "jose", "client must not use the package jose"],
   ["client/a.ts", "@felix/broker", "client must not depend on broker"],
   [

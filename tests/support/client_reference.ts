@@ -15,7 +15,7 @@ const TOPICS: readonly (readonly [page: string, title: string, guide: string, Re
     "steps",
     /jobs\/\S+ (Job|\w*Step\w*|Child\w+|Handler\w+|Workflow\w+)$/,
   ],
-  ["queues", "Job queues", "queues", /^client\/jobs\//],
+  ["queues", "Job queues", "queues", /^client\/(jobs|values)\//],
   ["groups", "Consumer groups", "queues", /^client\/groups\//],
   [
     "streams",

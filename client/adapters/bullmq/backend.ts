@@ -3,7 +3,7 @@
 
 import type { GroupLimits } from "@felix/wire";
 import { outlast } from "../../call/call_guard.ts";
-import { refuse } from "../../jobs/job_content.ts";
+import { refuse } from "../../internal/arguments.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
 import { Adds, discard, type JobToAdd, type OnAdded } from "./adds.ts";

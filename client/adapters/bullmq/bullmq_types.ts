@@ -2,7 +2,7 @@
 
 import { UnsupportedError } from "../../errors/classes.ts";
 import { printWarning } from "../../internal/option_names.ts";
-import { refuse } from "../../jobs/job_content.ts";
+import { refuse } from "../../internal/arguments.ts";
 
 /** `removeOnComplete` or `removeOnFail`; an `age` is in seconds. */
 export type KeepRule = boolean | number | { readonly count?: number; readonly age?: number };

@@ -4,7 +4,7 @@
 
 import { JOB_LIMITS } from "@felix/wire";
 import { isError } from "../../internal/realm.ts";
-import { whole } from "../../jobs/job_content.ts";
+import { whole } from "../../internal/arguments.ts";
 import { monotonicMs } from "../../runtime/runtime.ts";
 import type { HeldClaim } from "../claim_types.ts";
 import type { WorkerJob } from "./worker_job.ts";

@@ -1,6 +1,7 @@
 // Checks the settings of a worker and fills in the defaults (spec/client.md §11).
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
+import { checkNumber } from "../../internal/arguments.ts";
 import type { GroupWorkerOptions } from "./worker_types.ts";
 import type { ResolvedRetry } from "./worker_verdict.ts";
 
@@ -25,21 +26,6 @@ export interface WorkerSettings {
   readonly takesRuns?: boolean | undefined;
   /** Set if the handler takes a whole run at once: its maximum length. */
   readonly batchSize?: number | undefined;
-}
-
-/** Validates a numeric option, or returns `fallback`. @throws {InvalidArgumentError} */
-export function checkNumber(
-  value: number | undefined,
-  name: string,
-  fallback: number,
-  limits: { readonly least: number; readonly most?: number; readonly whole?: boolean },
-  operation = "group.consume",
-): number {
-  if (value === undefined) return fallback;
-  const { least, most = Infinity, whole = false } = limits;
-  if (value >= least && value <= most && (!whole || Number.isSafeInteger(value))) return value;
-  const range = most === Infinity ? `at least ${least}` : `${least} to ${most}`;
-  throw new InvalidArgumentError({ message: `${name} must be ${range}, not ${value}`, operation });
 }
 
 /** @throws {InvalidArgumentError} `handler` is not a function */

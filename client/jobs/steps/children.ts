@@ -8,7 +8,7 @@ import { JobError, NotFoundError, StaleClaimError } from "../../errors/classes.t
 import type { FelixClaim } from "../../groups/claim.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { cancelChildren, childBatches, holdChildren, linkTo } from "../child_requests.ts";
-import { refuse } from "../job_content.ts";
+import { refuse } from "../../internal/arguments.ts";
 import { randomName } from "../job_producer.ts";
 import type { Jobs, RoutedJob } from "../jobs.ts";
 import type { QueueLink } from "../queue_link.ts";

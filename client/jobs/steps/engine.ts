@@ -2,7 +2,7 @@
 // entry point that its manifest does not list.
 
 export { WorkerJob } from "../../groups/worker/worker_job.ts";
-export { encode, JSON_CODEC } from "../job_content.ts";
+export { encode, JSON_CODEC } from "../../values/codec.ts";
 export { JobRunner } from "../job_worker.ts";
 export { RunningJob } from "../running_job.ts";
 export { decodeSteps, encodeStep } from "../step_format.ts";

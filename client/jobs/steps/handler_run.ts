@@ -11,7 +11,7 @@ import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { type AsyncContext, asyncContext, monotonicMs, nextTurn } from "../../runtime/runtime.ts";
 import type { Span } from "../../runtime/tracing.ts";
 import { ALL_WAKES, holdChildren, linkTo } from "../child_requests.ts";
-import { refuse } from "../job_content.ts";
+import { refuse } from "../../internal/arguments.ts";
 import type { QueueLink } from "../queue_link.ts";
 import { JOB_TERMS, tooOld } from "../queue_settings.ts";
 import type { StepOptions } from "../queue_types.ts";

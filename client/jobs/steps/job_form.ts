@@ -2,7 +2,7 @@
 // Rule: only a handle that the worker's client can rebuild exactly gets a mark.
 
 import { linkTo } from "../child_requests.ts";
-import { JSON_CODEC } from "../job_content.ts";
+import { JSON_CODEC } from "../../values/codec.ts";
 import { FelixJob, type JobPlace } from "../job_handle.ts";
 import type { QueueLink } from "../queue_link.ts";
 import { DATA_FORMS, type Form, type Forms } from "./step_result.ts";

@@ -8,7 +8,7 @@ import { describeError } from "../../groups/worker/describe_error.ts";
 import * as known from "../../internal/known_options.ts";
 import { isError } from "../../internal/realm.ts";
 import { backgroundTimeout } from "../../runtime/runtime.ts";
-import { refuse, whole } from "../job_content.ts";
+import { refuse, whole } from "../../internal/arguments.ts";
 import { checkBackoff } from "../job_meta.ts";
 import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
 import { isTraced } from "../../groups/worker/message_spans.ts";

@@ -1,8 +1,9 @@
 // Turns a job's stored entries into the list of calls that `info({ steps: true })` returns. Pure.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { decoded } from "../job_content.ts";
-import type { JobCall, JobCodec, JobStep } from "../queue_types.ts";
+import { decoded } from "../../values/codec.ts";
+import type { JobCall, JobStep } from "../queue_types.ts";
+import type { JobCodec } from "../../values/value_types.ts";
 import { childId, type StepEntry } from "../step_format.ts";
 
 /** Builds one `JobCall` per name, in the order in which the names were first stored. */

@@ -8,9 +8,9 @@ import { fromUtf8 } from "../../internal/bytes.ts";
 import { isBytes, isMap, isPlain } from "../../internal/realm.ts";
 import { withReaders } from "../../internal/stored_block.ts";
 import type { FelixEvent } from "../../subscribe/event.ts";
-import { restoredData, storedData, TYPED_MAP } from "../../typed/values.ts";
-import { encode, JSON_CODEC } from "../job_content.ts";
-import type { JobCodec } from "../queue_types.ts";
+import { restoredData, storedData, TYPED_MAP } from "../../values/outcome.ts";
+import { encode, JSON_CODEC } from "../../values/codec.ts";
+import type { JobCodec } from "../../values/value_types.ts";
 import type { ResultMark, StepEntry } from "../step_format.ts";
 
 const OPERATION = "job.step";

@@ -3,22 +3,15 @@
 
 import { guarded } from "../call/call_guard.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import {
-  checkedData,
-  checkSchema,
-  encode,
-  JSON_CODEC,
-  validateStored,
-} from "../jobs/job_content.ts";
-import type { JobCodec, JobSchema } from "../jobs/queue_types.ts";
+import { checkedData, checkSchema, validateStored } from "./schema.ts";
+import { encode, JSON_CODEC } from "./codec.ts";
+import type { JobCodec, JobSchema } from "./value_types.ts";
 import type { Route } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
+import type { Outcome } from "./outcome.ts";
 import type { ValidationTurns } from "./validation_turns.ts";
 
 const ANYTHING: JobSchema<unknown> = { "~standard": { validate: (value) => ({ value }) } };
-
-/** A stored value as its schema's output, or why it has none. */
-export type Outcome<Data> = { readonly data: Data } | { readonly error: unknown };
 
 /** What a typed handle needs of its client. */
 export interface ValuesContext {
@@ -100,66 +93,4 @@ export class Values<Data> {
     const message = `${where()} of ${resource} is invalid: ${(cause as Error)?.message}`;
     return { error: new FelixError("invalid_data", { message, operation, resource, cause }) };
   }
-}
-
-/** @throws {FelixError} `invalid_data`, or what the validator has thrown */
-export function dataOf<Data>(outcome: Outcome<Data>): Data {
-  if ("data" in outcome) return outcome.data;
-  throw outcome.error;
-}
-
-/** Adds the member `data`. One that throws is hidden, so that the holder can still be logged. */
-export function withData<Holder extends object, Data>(
-  holder: Holder,
-  outcome: Outcome<Data>,
-): Holder & { readonly data: Data } {
-  const member = "data" in outcome
-    ? { value: outcome.data, enumerable: true }
-    : { get: () => dataOf(outcome), enumerable: false };
-  return Object.defineProperty(holder, "data", { ...member, configurable: true }) as never;
-}
-
-/** Marks the result of a typed `getMany`, which a step can store although it is a `Map`. */
-export const TYPED_MAP: unique symbol = Symbol.for("felix.typedMap");
-
-/** The member that `withData` has added, in the form in which a step stores it. */
-export function storedData(holder: object): { data?: unknown; dataError?: string } {
-  try {
-    return "data" in holder ? { data: holder.data } : {};
-  } catch (error) {
-    return { dataError: String((error as Error)?.message) };
-  }
-}
-
-/** Makes `data` throw again, if `storedData` has found that. */
-export function restoredData<Holder extends object>(holder: Holder): Holder {
-  if (!("dataError" in holder)) return holder;
-  const error = new FelixError("invalid_data", {
-    message: `${holder.dataError}`,
-    operation: "read",
-  });
-  return withData(holder, { error });
-}
-
-/** `plain`, with the members of `typed` in place of its own. */
-export function overlay<Plain extends object, Typed extends object>(
-  plain: Plain,
-  typed: Typed,
-): Omit<Plain, keyof Typed> & Typed {
-  return new Proxy(typed, {
-    get(_, name) {
-      if (name in typed) return Reflect.get(typed, name);
-      const member = Reflect.get(plain, name);
-      return typeof member === "function" ? member.bind(plain) : member;
-    },
-    has: (_, name) => name in typed || name in plain,
-  }) as never;
-}
-
-/** Converts each item of `source`. Ending the iteration ends that of `source`. */
-export async function* mapped<Item, Result>(
-  source: AsyncIterable<Item>,
-  convert: (item: Item) => Result | Promise<Result>,
-): AsyncGenerator<Result> {
-  for await (const item of source) yield convert(item);
 }

@@ -1,0 +1,70 @@
+// Applies a Standard Schema to the values of queues, streams and caches (spec/client.md §21). Rule:
+// a write and a read both validate the value as it is decoded from its stored bytes.
+
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { refuse } from "../internal/arguments.ts";
+import type { JobCodec, JobSchema, SchemaResult } from "./value_types.ts";
+
+/** @throws {InvalidArgumentError} unless `schema` is absent or a Standard Schema */
+export function checkSchema(schema: JobSchema<unknown> | undefined, operation: string): void {
+  const isSchema = schema === undefined || typeof schema?.["~standard"]?.validate === "function";
+  refuse(isSchema ? null : "schema must implement Standard Schema", operation);
+}
+
+/** The output of a schema. @throws {InvalidArgumentError} it reported issues */
+function outputOf<Data>(result: SchemaResult<Data>, operation: string, hint = ""): Data {
+  if (!result.issues) return result.value;
+  const problems = result.issues.map(({ path = [], message }) => {
+    const names = path.map((part) => String(typeof part === "object" ? part.key : part));
+    return `${["data", ...names].join(".")}: ${message}`;
+  });
+  const message = problems.join("; ") + hint;
+  throw new InvalidArgumentError({ message, operation, cause: result.issues });
+}
+
+/** Decodes a stored value and applies `schema`. A permanent error would recur in a retry. */
+export async function checkedData<Data>(
+  codec: JobCodec,
+  schema: JobSchema<Data>,
+  payload: Uint8Array,
+  operation: string,
+): Promise<{ data: Data } | { error: unknown; isPermanent: boolean }> {
+  let isPermanent = true;
+  try {
+    const stored = codec.decode(payload);
+    // If the validator itself throws, the data may still be valid.
+    isPermanent = false;
+    const result = await schema["~standard"].validate(stored);
+    isPermanent = true;
+    return { data: outputOf(result, operation) };
+  } catch (error) {
+    return { error, isPermanent };
+  }
+}
+
+/**
+ * Validates `data` as a reader will see it, decoded from `payload`. Returns a promise only if the
+ * schema is asynchronous or the data is invalid. @throws {InvalidArgumentError}
+ */
+export function validateStored(
+  { "~standard": standard }: JobSchema<unknown>,
+  codec: JobCodec,
+  data: unknown,
+  payload: Uint8Array,
+  operation: string,
+): void | Promise<void> {
+  let stored: unknown;
+  try {
+    stored = codec.decode(payload);
+  } catch (cause) {
+    throw new InvalidArgumentError({ message: `cannot be decoded: ${cause}`, operation, cause });
+  }
+  const explain = async (result: SchemaResult<unknown>): Promise<void> => {
+    if (!result.issues) return;
+    outputOf(await standard.validate(data), operation);
+    outputOf(result, operation, " (after encoding; change the schema, or pass a codec)");
+  };
+  const result = standard.validate(stored);
+  if ("then" in result) return result.then(explain);
+  if (result.issues) return explain(result);
+}
