@@ -20,6 +20,7 @@ import type {
 } from "./client_types.ts";
 import type { ValueOptions } from "./typed/handle_source.ts";
 import { typedCache } from "./typed/typed_cache.ts";
+import { TypedCalls } from "./typed/typed_calls.ts";
 import { typedStream } from "./typed/typed_stream.ts";
 import { ValidationTurns } from "./values/validation_turns.ts";
 import { Values } from "./values/values.ts";
@@ -491,10 +492,8 @@ export class Client implements CreatingClient {
   async #close(drainMs: number): Promise<void> {
     let stopTimer: (() => void) | undefined;
     const late = new Promise<void>((resolve) => stopTimer = startTimeout(resolve, drainMs));
-    const validating = this.#typedTurns.settled();
-    if (validating !== null) {
-      await Promise.race([validating, late]);
-    }
+    const validating = [this.#typedTurns, this.#jobs.turns].flatMap((each) => each.settled() ?? []);
+    if (validating.length > 0) await Promise.race([Promise.all(validating), late]);
     if (this.#beforeClose.size > 0) {
       await Promise.race([Promise.all([...this.#beforeClose].map((flush) => flush())), late]);
     }
@@ -531,14 +530,14 @@ export class Client implements CreatingClient {
     plain: Handle,
     route: Route,
     options: StreamHandleOptions | CacheHandleOptions,
-    layer: (handle: Handle, values: Values<unknown>) => object,
+    layer: (handle: Handle, calls: TypedCalls<unknown>) => object,
   ): Handle {
     const handle = this.#handle(plain, route, options);
     const typing = options as Partial<ValueOptions<unknown>>;
     if (typing.schema === undefined && typing.codec === undefined) return handle;
     const { settings: { requestTimeoutMs }, hooks: { optionNames: { warnOnce } } } = this.#core;
-    const context = { route, requestTimeoutMs, warnOnce, turns: this.#typedTurns };
-    return layer(handle, new Values(context, typing, route.kind)) as Handle;
+    const values = new Values(route, typing, warnOnce, route.kind);
+    return layer(handle, new TypedCalls(values, this.#typedTurns, requestTimeoutMs)) as Handle;
   }
 
   #handle<Handle extends object>(

@@ -15,6 +15,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, StreamRouting } from "../types.ts";
 import { type AddCall, JobProducer, randomName, sizeOf } from "./job_producer.ts";
 import { ResultWaits } from "./result_waits.ts";
+import { ValidationTurns } from "../values/validation_turns.ts";
 
 /** Limit on the bytes of unacknowledged jobs; beyond it, calls are refused. */
 const MAX_PENDING_BYTES = 256 * 1024 * 1024;
@@ -123,6 +124,8 @@ class PendingAdd implements AddCall {
 export class Jobs {
   readonly groups: Groups;
   readonly results: ResultWaits = new ResultWaits();
+  /** The adds that wait for a validation, their own or an earlier one. */
+  readonly turns: ValidationTurns = new ValidationTurns();
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
   readonly #running = new Set<JobProducer>();
   readonly #shardCounts = new Map<Route, Promise<number>>();

@@ -11,9 +11,9 @@ import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { blocksOf } from "../publish/record_blocks.ts";
 import type { CallOptions } from "../types.ts";
-import { checkSchema, validateStored } from "../values/schema.ts";
+import { Values } from "../values/values.ts";
 import { contentOf, explainStrict, isStrict, milliseconds, textOf } from "./job_content.ts";
-import { decoded, encode, JSON_CODEC } from "../values/codec.ts";
+import { decoded } from "../values/codec.ts";
 import { refuse, whole } from "../internal/arguments.ts";
 import { inParts } from "../call/timed_out.ts";
 import { claimJobs, FelixJobClaim } from "./job_claims.ts";
@@ -33,7 +33,6 @@ import {
   tooOld,
 } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
-import type { JobSchema } from "../values/value_types.ts";
 import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
 import type { ChildQueue } from "./steps/children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
@@ -42,6 +41,7 @@ import { request } from "./request.ts";
 import { retryDead } from "./retry_dead.ts";
 import { batching } from "./work_batch.ts";
 import { afterWrite, allWrites } from "../call/call.ts";
+import { guarded } from "../call/call_guard.ts";
 
 export const JOB_STATES: readonly types.JobState[] = [
   "delayed",
@@ -62,14 +62,13 @@ export class FelixQueue<Data, Result, Input = Data>
   readonly name: string;
   readonly #link: QueueLink;
   readonly #core: ClientCore;
-  readonly #schema: JobSchema<Data> | undefined;
+  readonly #values: Values<Data>;
 
-  constructor(jobs: Jobs, scope: GroupScope, { schema, codec }: types.QueueOptions<Data>) {
-    checkSchema(schema, "queue");
+  constructor(jobs: Jobs, scope: GroupScope, options: types.QueueOptions<Data>) {
     this.name = scope.route.name;
-    this.#link = new QueueLink(jobs, scope, codec ?? JSON_CODEC);
     this.#core = jobs.groups.context.core;
-    this.#schema = schema;
+    this.#values = new Values(scope.route, options, this.#core.hooks.optionNames.warnOnce, "queue");
+    this.#link = new QueueLink(jobs, scope, this.#values.codec);
   }
 
   async add(
@@ -106,7 +105,7 @@ export class FelixQueue<Data, Result, Input = Data>
     options: types.WorkOptions<Data> = {},
   ): GroupWorker {
     this.#core.hooks.optionNames.isObject("queue.work", options);
-    return work(this.#link, this.#schema, handler, options);
+    return work(this.#link, this.#values.schema, handler, options);
   }
 
   workBatch(
@@ -114,12 +113,12 @@ export class FelixQueue<Data, Result, Input = Data>
     options: types.BatchOptions<Data> = {},
   ): GroupWorker {
     this.#core.hooks.optionNames.isObject("queue.workBatch", options);
-    return work(this.#link, this.#schema, ...batching(handler, options));
+    return work(this.#link, this.#values.schema, ...batching(handler, options));
   }
 
   async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {
     this.#core.hooks.optionNames.check("queue.claim", options, known.CLAIM);
-    return await inParts(() => claimJobs(this.#link, this.#schema, options));
+    return await inParts(() => claimJobs(this.#link, this.#values.schema, options));
   }
 
   claimed(receipt: string): types.JobClaim<Result> {
@@ -141,7 +140,6 @@ export class FelixQueue<Data, Result, Input = Data>
     parent: ParentPlace,
   ): Promise<RoutedJob[]> {
     const operation = "job.children";
-    const schema = this.#schema;
     const jobs: RoutedJob[] = [];
     for (const [index, data] of items.entries()) {
       const fields = typeof options === "function" ? options(data, index) : options;
@@ -149,7 +147,8 @@ export class FelixQueue<Data, Result, Input = Data>
       const job = { ...fieldsOf(fields), data };
       jobs.push(this.#routed(job, this.#core.settings.tracing, operation, parent));
       const { payload } = jobs[index]!.job;
-      if (schema) await validateStored(schema, this.#link.codec, data, payload, operation);
+      const checked = this.#values.validate(data, payload, operation);
+      if (checked !== null) await checked;
     }
     return jobs;
   }
@@ -265,7 +264,8 @@ export class FelixQueue<Data, Result, Input = Data>
     const { key } = options;
     const { job } = this.#routed({ ...fieldsOf(options), data }, false, operation);
     refuse(jobProblem(job, JOB_LIMITS.scheduledBytes), operation);
-    if (this.#schema) await validateStored(this.#schema, link.codec, data, job.payload, operation);
+    const checked = this.#values.validate(data, job.payload, operation);
+    if (checked !== null) await checked;
     const shards = await link.shards(options);
     const own =
       link.scope.route.shardOf(routingKey(textOf(key, "key", operation) ?? name, operation)!) ?? 0;
@@ -398,20 +398,52 @@ export class FelixQueue<Data, Result, Input = Data>
     options: CallOptions,
   ): Promise<types.AddedJob<Data, Result>[]> {
     const link = this.#link;
-    const schema = this.#schema;
     const routed = jobs.map((job) => this.#routed(job, this.#core.settings.tracing, operation));
-    for (let at = 0; schema !== undefined && at < jobs.length; at++) {
-      const { payload } = routed[at]!.job;
-      // Await only an asynchronous validation, so that concurrent calls keep their order.
-      const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
-      if (checked !== undefined) await checked;
-    }
-    const add = () => link.jobs.add(link.scope, routed, operation, options);
-    const placed = await this.#link.recreating(add);
+    const checked = this.#validate(jobs, routed, operation);
+    const add = () => link.recreating(() => link.jobs.add(link.scope, routed, operation, options));
+    const mayWait = checked !== null || link.jobs.turns.has(link.scope.route);
+    const placed = await (mayWait ? this.#inTurn(operation, jobs, options, checked, add) : add());
     return placed.map((place, at) => {
       const { id, replace } = routed[at]!.job;
       return new FelixJob(link, id, place, replace);
     });
+  }
+
+  /** Validates jobs one after another; `null` if all have passed at once. */
+  #validate(
+    jobs: readonly NewJob<Input>[],
+    routed: readonly RoutedJob[],
+    operation: string,
+  ): Promise<void> | null {
+    const validate = (at: number) =>
+      this.#values.validate(jobs[at]!.data, routed[at]!.job.payload, operation);
+    for (let at = 0; at < routed.length; at++) {
+      const checked = validate(at);
+      if (checked === null) continue;
+      return checked.then(async () => {
+        for (let later = at + 1; later < routed.length; later++) await validate(later);
+      });
+    }
+    return null;
+  }
+
+  /** Calls `add` after `checked`, and after the earlier adds that share a key with `jobs`. */
+  #inTurn<Placed>(
+    operation: string,
+    jobs: readonly NewJob<Input>[],
+    options: CallOptions,
+    checked: Promise<void> | null,
+    add: () => Promise<Placed>,
+  ): Promise<Placed> {
+    const { jobs: { turns }, scope: { route } } = this.#link;
+    const keys = jobs.flatMap(({ key }) => textOf(key, "key", operation) ?? []);
+    const earlier = turns.before(route, keys);
+    if (checked === null && earlier === null) return add();
+    // No default timeout applies, because the validation of a large `addMany` has none either.
+    const ready = Promise.resolve(checked).then(() =>
+      earlier && guarded(operation, options, Infinity, (guard) => guard.wait(earlier))
+    );
+    return turns.run(route, keys, ready, add);
   }
 
   #routed(
@@ -423,12 +455,7 @@ export class FelixQueue<Data, Result, Input = Data>
     const { data, headers } = job;
     const key = textOf(job.key, "key", operation);
     const id = textOf(job.id, "id", operation);
-    const payload = encode(
-      this.#link.codec,
-      data,
-      operation,
-      this.#core.hooks.optionNames.warnOnce,
-    );
+    const payload = this.#values.encode(data, operation);
     const meta = metaText(job, parent, operation);
     const record = meta === null ? payload : { payload, headers: { [META_HEADER]: meta } };
     const block = blocksOf([record], { recordKey: key, headers }, tracing, operation)?.each[0];

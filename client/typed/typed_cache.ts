@@ -11,7 +11,7 @@ import type { TypedCache, TypedMirror, TypedWatch, TypedWatchItem } from "./cach
 import { dataOf, type Outcome, TYPED_MAP, withData } from "../values/outcome.ts";
 import { mapped } from "../internal/iterators.ts";
 import { overlay } from "./overlay.ts";
-import type { Values } from "../values/values.ts";
+import type { TypedCalls } from "./typed_calls.ts";
 
 /**
  * How often `getOrSet` replaces an invalid value, which a program of another version may restore.
@@ -27,10 +27,10 @@ function isInvalid(outcome: Outcome<unknown>): boolean {
 
 export function typedCache<Data>(
   cache: IterableCacheHandle,
-  values: Values<Data>,
+  calls: TypedCalls<Data>,
 ): TypedCache<Data, unknown> {
   const decode: Decode<Data> = (key, value) =>
-    values.outcomeOf(value, "cache.get", () => `the value of the key ${JSON.stringify(key)}`);
+    calls.values.outcomeOf(value, "cache.get", () => `the value of the key ${JSON.stringify(key)}`);
   const pairOf = async (
     [key, value]: [string, Uint8Array],
   ): Promise<[string, Data]> => [key, dataOf(await decode(key, value))];
@@ -38,7 +38,7 @@ export function typedCache<Data>(
     cache,
     {
       put: (key, data, options) =>
-        values.write(
+        calls.write(
           "cache.put",
           [data],
           options,
@@ -46,7 +46,7 @@ export function typedCache<Data>(
           key,
         ),
       putIf: (key, data, condition, options) =>
-        values.write(
+        calls.write(
           "cache.putIf",
           [data],
           options,
@@ -54,11 +54,11 @@ export function typedCache<Data>(
           key,
         ),
       async get(key, options) {
-        const value = await values.inTurn("cache.get", options, () => cache.get(key, options), key);
+        const value = await calls.inTurn("cache.get", options, () => cache.get(key, options), key);
         return value && dataOf(await decode(key, value));
       },
       async delete(key, options) {
-        const value = await values.inTurn(
+        const value = await calls.inTurn(
           "cache.delete",
           options,
           () => cache.delete(key, options),
@@ -68,7 +68,7 @@ export function typedCache<Data>(
         return outcome && "data" in outcome ? outcome.data : null;
       },
       async entry(key, options) {
-        const entry = await values.inTurn(
+        const entry = await calls.inTurn(
           "cache.entry",
           options,
           () => cache.entry(key, options),
@@ -77,7 +77,7 @@ export function typedCache<Data>(
         return entry && withData(entry, await decode(key, entry.value));
       },
       async getMany(keys, options) {
-        const found = await values.inTurn(
+        const found = await calls.inTurn(
           "cache.getMany",
           options,
           () => cache.getMany(keys, options),
@@ -88,11 +88,11 @@ export function typedCache<Data>(
       getOrSet(key, load, options = {}) {
         const operation = "cache.getOrSet";
         const loadBytes = async (signal: AbortSignal): Promise<Uint8Array> =>
-          values.write(operation, [await load(signal)], { signal }, ([value]) => value!, key);
+          calls.write(operation, [await load(signal)], { signal }, ([value]) => value!, key);
         return guarded(operation, options, Infinity, async (guard) => {
           for (let replaced = 0; replaced <= REPLACEMENTS; replaced++) {
             const value = await guard.wait(
-              values.inTurn(
+              calls.inTurn(
                 "cache.getOrSet",
                 options,
                 () => cache.getOrSet(key, loadBytes, options),
@@ -109,12 +109,12 @@ export function typedCache<Data>(
         });
       },
       getText: (key, options) =>
-        values.inTurn("cache.getText", options, () => cache.getText(key, options), key),
+        calls.inTurn("cache.getText", options, () => cache.getText(key, options), key),
       deleteIf: (key, version, options) =>
-        values.inTurn("cache.deleteIf", options, () => cache.deleteIf(key, version, options), key),
+        calls.inTurn("cache.deleteIf", options, () => cache.deleteIf(key, version, options), key),
       touch: (key, options) =>
-        values.inTurn("cache.touch", options, () => cache.touch(key, options), key),
-      clear: (options) => values.inTurn("cache.clear", options, () => cache.clear(options)),
+        calls.inTurn("cache.touch", options, () => cache.touch(key, options), key),
+      clear: (options) => calls.inTurn("cache.clear", options, () => cache.clear(options)),
       async keys(options) {
         const { keys, next } = await cache.keys(options);
         return { keys: keys.filter((key) => !isLeaseKey(key)), next };

@@ -12,7 +12,7 @@ import type { Subscription } from "../subscribe/subscription.ts";
 import type * as types from "./stream_types.ts";
 import { mapped } from "../internal/iterators.ts";
 import { overlay } from "./overlay.ts";
-import type { Values } from "../values/values.ts";
+import type { TypedCalls } from "./typed_calls.ts";
 import { withData } from "../values/outcome.ts";
 
 interface Stored {
@@ -37,18 +37,18 @@ function listOf<Item>(items: readonly Item[], operation: string): readonly Item[
 
 export function typedStream<Data>(
   stream: StreamHandle,
-  values: Values<Data>,
+  calls: TypedCalls<Data>,
 ): types.TypedStream<Data, unknown> {
   const decode: Decode<Data> = async (record) =>
-    withData(record, await values.outcomeOf(record.payload, "read", () => placeOf(record)));
+    withData(record, await calls.values.outcomeOf(record.payload, "read", () => placeOf(record)));
   return overlay(
     stream,
     {
       publish: (data, options) =>
-        values.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
+        calls.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
       async publishBatch(all, options) {
         const send = (payloads: Uint8Array[]) => stream.publishBatch(payloads, options);
-        return await values.write("publishBatch", listOf(all, "publishBatch"), options, send);
+        return await calls.write("publishBatch", listOf(all, "publishBatch"), options, send);
       },
       async publishMany(records, options) {
         const operation = "publishMany";
@@ -62,21 +62,21 @@ export function typedStream<Data>(
             records.map(({ data: _, ...fields }, at) => ({ ...fields, payload: payloads[at]! })),
             options,
           );
-        return await values.write(operation, records.map(({ data }) => data), options, send);
+        return await calls.write(operation, records.map(({ data }) => data), options, send);
       },
       commit: (event, options) =>
-        values.write("commit", [event], options, ([payload]) => stream.commit(payload!, options)),
+        calls.write("commit", [event], options, ([payload]) => stream.commit(payload!, options)),
       async read(options) {
         const page = await stream.read(options);
         return { ...page, records: await Promise.all(page.records.map(decode)) };
       },
-      producer: async (options) => typedProducer(await stream.producer(options), values),
-      batcher: (options) => typedBatcher(stream.batcher(options), values),
+      producer: async (options) => typedProducer(await stream.producer(options), calls),
+      batcher: (options) => typedBatcher(stream.batcher(options), calls),
       writable(options) {
         const writer = stream.writable(options).getWriter();
         return new WritableStream({
           write: (data) =>
-            values.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
+            calls.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
           close: () => writer.close(),
           abort: (reason) => writer.abort(reason),
         });
@@ -91,15 +91,15 @@ export function typedStream<Data>(
 
 function typedProducer(
   producer: IdempotentProducer,
-  values: Values<unknown>,
+  calls: TypedCalls<unknown>,
 ): types.TypedProducer<unknown> {
   const operation = "producer.publish";
-  const close = () => values.inTurn("producer.close", {}, () => producer.close());
+  const close = () => calls.inTurn("producer.close", {}, () => producer.close());
   return overlay(
     producer,
     {
       publish: (data, options) =>
-        values.write(
+        calls.write(
           operation,
           [data],
           options,
@@ -107,13 +107,13 @@ function typedProducer(
         ),
       async publishBatch(all, options) {
         const send = (payloads: Uint8Array[]) => producer.publishBatch(payloads, options);
-        return await values.write(operation, listOf(all, operation), options, send);
+        return await calls.write(operation, listOf(all, operation), options, send);
       },
       async publishBatches(batches, options) {
         const sizes = listOf(batches, operation).map((batch) => listOf(batch, operation).length);
         const send = (payloads: Uint8Array[]) =>
           producer.publishBatches(sizes.map((size) => payloads.splice(0, size)), options);
-        return await values.write(operation, batches.flat(), options, send);
+        return await calls.write(operation, batches.flat(), options, send);
       },
       close,
       [Symbol.asyncDispose]: close,
@@ -121,15 +121,15 @@ function typedProducer(
   );
 }
 
-function typedBatcher(batcher: Batcher, values: Values<unknown>): types.TypedBatcher<unknown> {
+function typedBatcher(batcher: Batcher, calls: TypedCalls<unknown>): types.TypedBatcher<unknown> {
   return overlay(
     batcher,
     {
       add: (data, key) =>
-        values.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
-      flush: () => values.inTurn("batcher.flush", {}, () => batcher.flush()),
+        calls.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
+      flush: () => calls.inTurn("batcher.flush", {}, () => batcher.flush()),
       [Symbol.asyncDispose]: () =>
-        values.inTurn("batcher.flush", {}, async () => await batcher[Symbol.asyncDispose]()),
+        calls.inTurn("batcher.flush", {}, async () => await batcher[Symbol.asyncDispose]()),
     } satisfies Partial<types.TypedBatcher<unknown>>,
   );
 }

@@ -27,7 +27,7 @@ export function encode(
     const encoded = codec.encode(value);
     if (typeof encoded === "string") {
       const lost = warn && codec === JSON_CODEC && lostIn(value, encoded);
-      if (lost) warn(`${operation}: JSON does not preserve ${lost}; use plain data, or a codec`);
+      if (lost) warn(`${operation}: ${lost}`);
       // Try a buffer of one byte per character first: it is enough for ASCII, and most JSON is
       // ASCII.
       const bytes = slab.take(encoded.length);

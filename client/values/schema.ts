@@ -5,6 +5,9 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import { refuse } from "../internal/arguments.ts";
 import type { JobCodec, JobSchema, SchemaResult } from "./value_types.ts";
 
+/** An error's message has at most this many issues, and this many characters of each. */
+const SHOWN = { issues: 10, characters: 300 };
+
 /** @throws {InvalidArgumentError} unless `schema` is absent or a Standard Schema */
 export function checkSchema(schema: JobSchema<unknown> | undefined, operation: string): void {
   const isSchema = schema === undefined || typeof schema?.["~standard"]?.validate === "function";
@@ -14,10 +17,14 @@ export function checkSchema(schema: JobSchema<unknown> | undefined, operation: s
 /** The output of a schema. @throws {InvalidArgumentError} it reported issues */
 function outputOf<Data>(result: SchemaResult<Data>, operation: string, hint = ""): Data {
   if (!result.issues) return result.value;
-  const problems = result.issues.map(({ path = [], message }) => {
+  // Some libraries have a subclass of `Array` that `slice` cannot construct.
+  const issues = Array.from(result.issues);
+  const problems = issues.slice(0, SHOWN.issues).map(({ path = [], message }) => {
     const names = path.map((part) => String(typeof part === "object" ? part.key : part));
-    return `${["data", ...names].join(".")}: ${message}`;
+    const problem = `${["data", ...names].join(".")}: ${message}`;
+    return problem.length > SHOWN.characters ? `${problem.slice(0, SHOWN.characters)}…` : problem;
   });
+  if (issues.length > problems.length) problems.push(`and ${issues.length - problems.length} more`);
   const message = problems.join("; ") + hint;
   throw new InvalidArgumentError({ message, operation, cause: result.issues });
 }
@@ -43,8 +50,8 @@ export async function checkedData<Data>(
 }
 
 /**
- * Validates `data` as a reader will see it, decoded from `payload`. Returns a promise only if the
- * schema is asynchronous or the data is invalid. @throws {InvalidArgumentError}
+ * Validates `data` as a reader will see it, decoded from `payload`. Returns the output of a
+ * synchronous schema that accepts it, and otherwise a promise. @throws {InvalidArgumentError}
  */
 export function validateStored(
   { "~standard": standard }: JobSchema<unknown>,
@@ -52,7 +59,7 @@ export function validateStored(
   data: unknown,
   payload: Uint8Array,
   operation: string,
-): void | Promise<void> {
+): { readonly value: unknown } | Promise<void> {
   let stored: unknown;
   try {
     stored = codec.decode(payload);
@@ -66,5 +73,5 @@ export function validateStored(
   };
   const result = standard.validate(stored);
   if ("then" in result) return result.then(explain);
-  if (result.issues) return explain(result);
+  return result.issues ? explain(result) : { value: result.value };
 }

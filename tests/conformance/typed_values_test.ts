@@ -1,7 +1,8 @@
 // Streams and caches with a schema or a codec (spec/client.md §21).
 
-import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { FelixError, InvalidArgumentError } from "@felix/client/errors";
+import type { FelixClient, JobSchema } from "@felix/client";
 import { z } from "zod";
 import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
@@ -194,4 +195,80 @@ Deno.test("a step keeps what typed calls return", async () => {
   assertEquals(await (await queue.add({}, { attempts: 1 })).result(), [{ n: 1 }, "invalid_data", {
     n: 2,
   }]);
+});
+
+type Write = (client: FelixClient, schema: JobSchema<unknown>, value: unknown) => Promise<unknown>;
+
+const WRITES: Record<string, Write> = {
+  stream: (client, schema, value) => client.stream("events", { schema }).publish(value),
+  cache: (client, schema, value) => client.cache("sessions", { schema }).put("k", value),
+  queue: (client, schema, value) => client.queue("wide", { schema }).add(value),
+};
+
+for (const [kind, write] of Object.entries(WRITES)) {
+  Deno.test(`a ${kind} warns once of each value that would be wrong in silence`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    const traps: [JobSchema<unknown>, unknown, RegExp][] = [
+      [z.number().transform((euros) => euros * 100), 5, /default\/\w+ changes its own output/],
+      [z.object({ id: z.string().default(() => crypto.randomUUID()) }), {}, /another result each/],
+      [z.object({ at: z.coerce.date() }), { at: new Date(NaN) }, /invalid Date as null/],
+    ];
+    for (const [schema, value, expected] of traps) {
+      using warnings = captureWarnings(expected);
+      await using client = await connectTo(broker);
+      await write(client, schema, value);
+      await write(client, schema, value);
+      assertEquals(warnings.texts.length, 1, `${expected}`);
+    }
+  });
+
+  Deno.test(`a ${kind} parses only its first 100 values again`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    await using client = await connectTo(broker);
+    let parses = 0;
+    const trimmed = z.string().trim().refine(() => ++parses);
+    await Promise.all(Array.from({ length: 110 }, () => write(client, trimmed, " a ")));
+    assertEquals(parses, 110 + 2 * 100);
+  });
+
+  Deno.test(`an error of a ${kind} has only the start of the first issues`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    await using client = await connectTo(broker);
+    const list = z.array(z.number("long".repeat(1000)));
+    const error = await assertRejects(() => write(client, list, Array(500).fill("")), FelixError);
+    assertMatch(error.message, /data\.0: long.*data\.9: long.*; and 490 more/);
+    assertLess(error.message.length, 4096);
+  });
+}
+
+Deno.test("adds that share a key keep their order, and others do not wait", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const schema = z.number().refine(async (n) => n === 1 ? await promise : n !== 13);
+  const queue = client.queue("events", { schema });
+  const key = "7";
+  const first = queue.addMany([{ data: 1, key: 7 }, { data: 2, key: "b" }]);
+  await assertRejects(() => queue.add(13, { key }), InvalidArgumentError);
+  const late = await assertRejects(() => queue.add(0, { key, timeoutMs: 20 }), FelixError);
+  assertEquals(late.code, "timeout");
+  const later = [queue.add(3, { key }), client.queue("events").add(4, { key })];
+  await queue.add(5);
+  await queue.add(6, { key: "c" });
+  resolve(true);
+  await Promise.all([first, ...later]);
+  const { records } = await client.stream("events").read();
+  assertEquals(records.map((record) => record.json()), [5, 6, 1, 2, 3, 4]);
+});
+
+Deno.test("close waits for the adds that are being validated", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  for (const options of [{}, { key: "k" }]) {
+    await using client = await connectTo(broker);
+    const queue = client.queue("events", { schema: slowSchema });
+    // A closing client opens no connection.
+    await queue.counts();
+    const adds = [100, 0].map((n) => queue.add({ n }, options));
+    await Promise.all([...adds, client.close()]);
+  }
 });
