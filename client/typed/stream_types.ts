@@ -39,6 +39,12 @@ export type WithData<Holder, Data> = Holder & {
   readonly data: Data;
 };
 
+/** The option of a typed `publishBatch` that gives each value a subject of its own. */
+export interface BatchSubjects {
+  /** One subject for each value, in the order of the values. They replace `subject`. */
+  readonly subjects?: readonly string[] | undefined;
+}
+
 /** A `StreamHandle` that publishes values of the type `Input`, and reads them as `Data`. */
 export interface TypedStream<Data, Input = Data> extends
   Pick<
@@ -48,7 +54,10 @@ export interface TypedStream<Data, Input = Data> extends
   /** Publishes one value. @throws {InvalidArgumentError} it does not match the schema */
   publish(data: Input, options?: PublishOptions): Promise<PublishResult>;
   /** Publishes values to one shard, all or none. */
-  publishBatch(values: readonly Input[], options?: PublishOptions): Promise<PublishResult>;
+  publishBatch(
+    values: readonly Input[],
+    options?: PublishOptions & BatchSubjects,
+  ): Promise<PublishResult>;
   /** Publishes records with keys, subjects or ids of their own. If one is invalid, none is sent. */
   publishMany(
     records: readonly (RecordFields & {
@@ -85,7 +94,10 @@ export interface TypedProducer<Input> extends Omit<IdempotentProducer, `publish$
   /** Publishes one value. */
   publish(data: Input, options?: ProducerPublishOptions): Promise<PublishResult>;
   /** Publishes values as one batch. */
-  publishBatch(values: readonly Input[], options?: ProducerPublishOptions): Promise<PublishResult>;
+  publishBatch(
+    values: readonly Input[],
+    options?: ProducerPublishOptions & BatchSubjects,
+  ): Promise<PublishResult>;
   /** Publishes batches in order. */
   publishBatches(
     batches: readonly (readonly Input[])[],

@@ -6,9 +6,12 @@ import { checkHandler } from "../groups/worker/worker_options.ts";
 import { refuse } from "../internal/arguments.ts";
 import type { Batcher } from "../publish/batcher.ts";
 import type { IdempotentProducer } from "../publish/producer_types.ts";
+import type { PublishResult } from "../publish/publish_options.ts";
+import type { RecordLike } from "../publish/record_blocks.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { ShardedSubscription, ShardItem } from "../subscribe/sharded_types.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
+import type { CallOptions } from "../types.ts";
 import type * as types from "./stream_types.ts";
 import { mapped } from "../internal/iterators.ts";
 import { overlay } from "./overlay.ts";
@@ -35,6 +38,30 @@ function listOf<Item>(items: readonly Item[], operation: string): readonly Item[
   return items;
 }
 
+/** Publishes `all` through a plain `publishBatch`, which takes a subject as a part of a record. */
+async function writeBatch<Options extends CallOptions>(
+  calls: TypedCalls<unknown>,
+  operation: string,
+  all: readonly unknown[],
+  options: (Options & types.BatchSubjects) | undefined,
+  plain: { publishBatch(records: RecordLike[], options?: Options): Promise<PublishResult> },
+): Promise<PublishResult> {
+  const { length } = listOf(all, operation);
+  if (options?.subjects === undefined) {
+    const send = (payloads: Uint8Array[]) => plain.publishBatch(payloads, options);
+    return await calls.write(operation, all, options, send);
+  }
+  const { subjects: given, ...rest } = options;
+  const subjects: string[] = Array.isArray(given) ? [...given] : [];
+  const isOneEach = subjects.length === length &&
+    subjects.every((subject) => typeof subject === "string");
+  refuse(isOneEach ? null : "subjects must be an array with one subject for each value", operation);
+  return await calls.write(operation, all, options, (payloads) => {
+    const records = payloads.map((payload, at) => ({ payload, subject: subjects[at] }));
+    return plain.publishBatch(records, rest as Options);
+  });
+}
+
 export function typedStream<Data>(
   stream: StreamHandle,
   calls: TypedCalls<Data>,
@@ -46,10 +73,7 @@ export function typedStream<Data>(
     {
       publish: (data, options) =>
         calls.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
-      async publishBatch(all, options) {
-        const send = (payloads: Uint8Array[]) => stream.publishBatch(payloads, options);
-        return await calls.write("publishBatch", listOf(all, "publishBatch"), options, send);
-      },
+      publishBatch: (all, options) => writeBatch(calls, "publishBatch", all, options, stream),
       async publishMany(records, options) {
         const operation = "publishMany";
         const areWrapped = listOf(records, operation).every((record) => "data" in Object(record));
@@ -105,10 +129,7 @@ function typedProducer(
           options,
           ([payload]) => producer.publish(payload!, options),
         ),
-      async publishBatch(all, options) {
-        const send = (payloads: Uint8Array[]) => producer.publishBatch(payloads, options);
-        return await calls.write(operation, listOf(all, operation), options, send);
-      },
+      publishBatch: (all, options) => writeBatch(calls, operation, all, options, producer),
       async publishBatches(batches, options) {
         const sizes = listOf(batches, operation).map((batch) => listOf(batch, operation).length);
         const send = (payloads: Uint8Array[]) =>

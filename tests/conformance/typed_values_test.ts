@@ -1,7 +1,7 @@
 // Streams and caches with a schema or a codec (spec/client.md §21).
 
 import { assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
-import { FelixError, InvalidArgumentError } from "@felix/client/errors";
+import { FelixError, InvalidArgumentError, OffsetMismatchError } from "@felix/client/errors";
 import type { FelixClient, JobSchema } from "@felix/client";
 import { z } from "zod";
 import { connectTo } from "../support/dev_client.ts";
@@ -271,4 +271,27 @@ Deno.test("close waits for the adds that are being validated", async () => {
     const adds = [100, 0].map((n) => queue.add({ n }, options));
     await Promise.all([...adds, client.close()]);
   }
+});
+
+Deno.test("a typed batch has a subject for each value, under one condition", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = client.stream("events", { schema });
+  const values = [{ n: 0 }, { n: 1 }];
+  const subjects = ["a.opened", "a.paid"];
+  const ifUnchanged = { subjects: ["a.>"], since: (await stream.read({ last: 1 })).checkpoint! };
+  await stream.publishBatch(values, { subjects, ifUnchanged });
+  await assertRejects(
+    () => stream.publishBatch(values, { subjects, ifUnchanged }),
+    OffsetMismatchError,
+  );
+  for (const wrong of [["a.opened"], "ab", ["a.opened", undefined]]) {
+    const publish = () => stream.publishBatch(values, { subjects: wrong as string[] });
+    await assertRejects(publish, InvalidArgumentError, "one subject for each value");
+  }
+  await using producer = await stream.producer();
+  await producer.publishBatch(values, { subjects });
+  const { records } = await stream.read();
+  assertEquals(records.map(({ subject }) => subject), [...subjects, ...subjects]);
+  assertEquals(records.map(({ data }) => data), [...values, ...values]);
 });
