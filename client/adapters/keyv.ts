@@ -11,6 +11,7 @@
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
 import { clearPrefix, keyPages } from "./prefixed_keys.ts";
+import { interruptible } from "../internal/iterators.ts";
 
 /** The store interface that Keyv 5 and 6 require. */
 export interface KeyvStore {
@@ -60,17 +61,17 @@ export function keyvStore(
     },
     delete: async (key) => await call((limit) => cache.delete(keyOf(key), limit)) !== null,
     clear: () => clearPrefix(cache, keyOf(""), call),
-    async *iterator<Value>(namespace = "") {
-      // Keyv 6 puts its namespace into the keys, and leaves the store's unset.
-      for await (
-        const page of keyPages(cache, keyOf(store.namespace === undefined ? namespace : ""), call)
-      ) {
-        for (const key of page.map((key) => key.slice(keyOf("").length))) {
-          const value = await store.get<Value>(key);
-          if (value !== undefined) yield [key, value];
+    iterator: <Value>(namespace = "") =>
+      interruptible(async function* () {
+        // Keyv 6 puts its namespace into the keys, and leaves the store's unset.
+        const prefix = keyOf(store.namespace === undefined ? namespace : "");
+        for await (const page of keyPages(cache, prefix, call)) {
+          for (const key of page.map((key) => key.slice(keyOf("").length))) {
+            const value = await store.get<Value>(key);
+            if (value !== undefined) yield [key, value];
+          }
         }
-      }
-    },
+      }),
     on: () => store,
   };
   return store;

@@ -7,6 +7,7 @@ import { createQuery, serializable } from "./resources.ts";
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 import type { Consistency } from "./streams.ts";
+import { mapped } from "../internal/iterators.ts";
 
 /** Settings of a new cache. */
 export interface CacheSpec {
@@ -110,9 +111,7 @@ export function cachesOver(rest: Rest, space: string): Caches {
     return limited(spec, await rest.change<CacheInfo>("POST", all(namespace), ask));
   };
   return {
-    async *list() {
-      for await (const cache of rest.pages<CacheInfo>(all())) yield serializable(cache);
-    },
+    list: () => mapped(rest.pages<CacheInfo>(all()), serializable),
     get: (name) => get(name),
     create,
     ensure: (spec) => ensured(rest, spec, ["shards"], create, () => get(spec.name, spec.namespace)),

@@ -3,6 +3,7 @@
 
 import { AdminError } from "./http/admin_error.ts";
 import type { Rest } from "./http/rest.ts";
+import { filtered } from "../internal/iterators.ts";
 
 /** Grants a permission to a subject. */
 export interface Policy {
@@ -55,14 +56,12 @@ export function rbacOver(rest: Rest): Rights {
   };
 }
 
-async function* matching<Row extends object>(
+function matching<Row extends object>(
   rows: AsyncIterable<Row>,
   filter: Partial<Row>,
 ): AsyncGenerator<Row, void, void> {
   const wanted = Object.entries(filter).filter(([, value]) => value !== undefined);
-  for await (const row of rows) {
-    if (wanted.every(([name, value]) => row[name as keyof Row] === value)) yield row;
-  }
+  return filtered(rows, (row) => wanted.every(([name, value]) => row[name as keyof Row] === value));
 }
 
 async function removed(rest: Rest, path: string, body: object): Promise<boolean> {

@@ -4,6 +4,7 @@ import { CursorError } from "../errors/classes.ts";
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 import type { KeyMapping } from "./streams.ts";
+import { filtered, interruptible } from "../internal/iterators.ts";
 
 /** Names a shard. */
 export interface ShardKey {
@@ -173,14 +174,13 @@ export function shardsOver(rest: Rest, space: string): Shards {
     return await rest.change<MoveStep>(method, path, { query: { kind, keep } });
   };
   return {
-    async *list({ leader, name, kind } = {}) {
-      for await (const each of rest.pages<ShardAssignment>(ASSIGNMENTS, { leader })) {
-        const isMeant = (name ?? each.name) === each.name && (kind ?? each.kind) === each.kind;
-        if (isMeant) yield each;
-      }
-    },
+    list: ({ leader, name, kind } = {}) =>
+      filtered(
+        rest.pages<ShardAssignment>(ASSIGNMENTS, { leader }),
+        (each) => (name ?? each.name) === each.name && (kind ?? each.kind) === each.kind,
+      ),
     snapshot: () => rest.get(`${ASSIGNMENTS}/snapshot`),
-    watch: (since, options = {}) => changes(rest, since, options),
+    watch: (since, options = {}) => interruptible((ended) => changes(rest, since, options, ended)),
     async move(shard, destination, { dryRun = false, replacing } = {}) {
       const { tenant, name, ...key } = await keyOf(shard);
       const body = { ...key, tenantId: tenant, stream: name, destination, dryRun, replacing };
@@ -198,8 +198,11 @@ export function shardsOver(rest: Rest, space: string): Shards {
 async function* changes(
   rest: Rest,
   since: bigint,
-  { waitMs = 25_000, signal }: { waitMs?: number; signal?: AbortSignal },
+  options: { waitMs?: number; signal?: AbortSignal },
+  ended: AbortSignal,
 ): AsyncGenerator<ShardChange, never, void> {
+  const { waitMs = 25_000 } = options;
+  const signal = AbortSignal.any([ended, options.signal ?? ended]);
   for (let next = since;;) {
     const query = { since: next, wait_ms: waitMs };
     const { items, nextSeq } = await rest.get<{ items: ShardChange[]; nextSeq: bigint }>(

@@ -7,6 +7,7 @@ import { catalogWord, snake } from "./http/names.ts";
 import { createQuery, serializable } from "./resources.ts";
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
+import { mapped } from "../internal/iterators.ts";
 
 /** Whether a write is acknowledged by the leader alone or by a quorum. */
 export type Consistency = "leader" | "quorum";
@@ -157,9 +158,7 @@ export function streamsOver(rest: Rest, space: string): Streams {
     return whole(await rest.change("POST", all(namespace), ask));
   };
   return {
-    async *list() {
-      for await (const stream of rest.pages<StreamInfo>(all())) yield whole(stream);
-    },
+    list: () => mapped(rest.pages<StreamInfo>(all()), whole),
     get: (name) => get(name),
     create,
     ensure: (spec) => ensured(rest, spec, LASTING, create, () => get(spec.name, spec.namespace)),

@@ -30,6 +30,7 @@ import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 import { resolveWatch } from "./watch_options.ts";
 import type { CacheWatch, FeedItem, WatchItem, WatchOptions } from "./watch_types.ts";
 import type { Watches } from "./watches.ts";
+import { interruptible } from "../internal/iterators.ts";
 
 /** Settings of a cache write. */
 export interface CacheWriteOptions extends CallOptions {
@@ -480,7 +481,11 @@ export class FelixCache implements VersionedCache {
     return found;
   }
 
-  async *entries(options: CacheEntriesOptions = {}): AsyncGenerator<[string, Uint8Array]> {
+  entries(options: CacheEntriesOptions = {}): AsyncGenerator<[string, Uint8Array]> {
+    return interruptible(() => this.#entries(options));
+  }
+
+  async *#entries(options: CacheEntriesOptions): AsyncGenerator<[string, Uint8Array]> {
     this.#core.hooks.optionNames.check("cache.entries", options, known.MIRROR);
     const { prefix, ...call } = options;
     let after: string | undefined;

@@ -5,6 +5,7 @@ import { CallGuard } from "../call/call_guard.ts";
 import { inParts, type StatusSource } from "../call/timed_out.ts";
 import type { Creation } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
+import { interruptible } from "../internal/iterators.ts";
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -55,9 +56,12 @@ export function creatingHandle<Handle extends object>(
           return creatingHandle(method.apply(handle, args) as object, route, client);
         }
         if (!GENERATORS.has(name)) return later(name, method, args);
-        return (async function* () {
-          yield* await later(name, method, args) as AsyncIterable<unknown>;
-        })();
+        return interruptible(async function* (ended) {
+          const items = await later(name, method, args) as AsyncGenerator;
+          if (ended.aborted) return;
+          ended.addEventListener("abort", () => items.return(undefined));
+          yield* items;
+        });
       };
     },
   });

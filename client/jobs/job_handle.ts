@@ -31,6 +31,7 @@ import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { decodeProgress, decodeSteps, logLinesOf } from "./step_format.ts";
 import { callsOf, endOf } from "./steps/step_info.ts";
 import { withStoredFields } from "./stored_fields.ts";
+import { interruptible } from "../internal/iterators.ts";
 
 /** `follow` sees progress and a job's end at once, and other state changes within this time. */
 const FOLLOW_MS = 1000;
@@ -203,11 +204,17 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     return entry ? infoOf(this.#link.codec, this.#shard!, { id: this.id, ...entry }) : null;
   }
 
-  async *follow(
-    options: Pick<CallOptions, "signal"> = {},
+  follow(options: Pick<CallOptions, "signal"> = {}): AsyncGenerator<JobInfo<Data, Result>> {
+    return interruptible((ended) => this.#follow(options, ended));
+  }
+
+  async *#follow(
+    options: Pick<CallOptions, "signal">,
+    ended: AbortSignal,
   ): AsyncGenerator<JobInfo<Data, Result>> {
     this.#link.core.hooks.optionNames.check("job.follow", options, known.SIGNAL);
     const guard = new CallGuard("job.follow", options, Infinity);
+    ended.addEventListener("abort", () => guard.cancel(ended.reason));
     const call = { signal: guard.signal };
     try {
       const read = () => outlast(guard, () => this.#get({}, call), pauseAfter);
@@ -231,7 +238,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
         if (state === "completed" || state in NO_RESULT) return;
         seen = current;
         const wait = { wait_ms: FOLLOW_MS, progress_version };
-        entry = await outlast(guard, () => this.#get(wait, call), pauseAfter);
+        entry = await outlast(guard, () => this.#get(wait, call, guard.signal), pauseAfter);
       }
       const message = `job ${this.id} ${NO_RESULT.unknown}`;
       throw new JobError("unknown", { message, operation: "job.follow" });
@@ -392,9 +399,12 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   #get(
     members: Pick<JobGetMessage, "wait_ms" | "with_steps" | "progress_version">,
     options: CallOptions,
+    stopWaiting?: AbortSignal,
   ): Promise<JobEntry | undefined> {
-    const ask = async (shard: number, job: JobReference) =>
-      (await this.#link.ask(shard, "deno.job_get", { ...job, ...members }, options)).jobs[0];
+    const ask = async (shard: number, job: JobReference) => {
+      const body = { ...job, ...members };
+      return (await this.#link.ask(shard, "deno.job_get", body, options, stopWaiting)).jobs[0];
+    };
     return this.#find(ask, options);
   }
 

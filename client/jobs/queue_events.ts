@@ -7,6 +7,7 @@ import { guarded, outlast } from "../call/call_guard.ts";
 import { positionId } from "./job_handle.ts";
 import { pauseAfter, type QueueLink } from "./queue_link.ts";
 import type { QueueEvent, QueueEvents } from "./queue_types.ts";
+import { closingFirst } from "../internal/iterators.ts";
 
 const WAIT_MS = 5000;
 
@@ -17,7 +18,7 @@ export async function followQueue(link: QueueLink, signal?: AbortSignal): Promis
   const stop = new AbortController();
   const close = (): void => stop.abort();
   signal?.addEventListener("abort", close, { signal: stop.signal });
-  const events = readAll(link, pages.map(({ next }) => next), stop);
+  const events = closingFirst(readAll(link, pages.map(({ next }) => next), stop), close);
   return { [Symbol.asyncIterator]: () => events, close, [Symbol.dispose]: close };
 }
 

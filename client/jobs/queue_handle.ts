@@ -42,6 +42,7 @@ import { retryDead } from "./retry_dead.ts";
 import { batching } from "./work_batch.ts";
 import { afterWrite, allWrites } from "../call/call.ts";
 import { guarded } from "../call/call_guard.ts";
+import { interruptible } from "../internal/iterators.ts";
 
 export const JOB_STATES: readonly types.JobState[] = [
   "delayed",
@@ -157,9 +158,16 @@ export class FelixQueue<Data, Result, Input = Data>
     return new FelixJob(this.#link, requireKey(textOf(id, "id", "queue.job")!, "id", "queue.job"));
   }
 
-  async *jobs(
+  jobs(
     state: types.JobState,
     options: types.JobListOptions = {},
+  ): AsyncGenerator<types.JobInfo<Data, Result>> {
+    return interruptible(() => this.#jobs(state, options));
+  }
+
+  async *#jobs(
+    state: types.JobState,
+    options: types.JobListOptions,
   ): AsyncGenerator<types.JobInfo<Data, Result>> {
     this.#core.hooks.optionNames.check("job.list", options, known.JOBS);
     if (!JOB_STATES.includes(state)) {

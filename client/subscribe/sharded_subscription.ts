@@ -25,6 +25,7 @@ import { checkOneShard } from "./subjects.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import type { EventSubscription } from "./subscription.ts";
 import { isMap } from "../internal/realm.ts";
+import { closingFirst } from "../internal/iterators.ts";
 
 export interface ShardedContext {
   readonly core: ClientCore;
@@ -173,7 +174,11 @@ class MergedSubscription implements ShardedSubscription {
     }
   }
 
-  async *events(): AsyncGenerator<FelixEvent, undefined> {
+  events(): AsyncGenerator<FelixEvent, undefined> {
+    return closingFirst(this.#events(), () => this.close());
+  }
+
+  async *#events(): AsyncGenerator<FelixEvent, undefined> {
     for await (const item of this) {
       if (item.type === "event") yield item.event;
       else if (item.type === "shardLost") throw item.error;
@@ -215,7 +220,11 @@ class MergedSubscription implements ShardedSubscription {
     return this.close();
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<ShardItem, undefined> {
+  [Symbol.asyncIterator](): AsyncGenerator<ShardItem, undefined> {
+    return closingFirst(this.#items(), () => this.close());
+  }
+
+  async *#items(): AsyncGenerator<ShardItem, undefined> {
     try {
       for (;;) {
         const item = this.#poll() ?? await this.next();

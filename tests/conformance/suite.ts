@@ -36,6 +36,7 @@ import "./groups_test.ts";
 import "./idempotent_test.ts";
 import "./implied_shard_test.ts";
 import "./inspect_test.ts";
+import "./iterators_test.ts";
 import "./job_control_test.ts";
 import "./job_cost_test.ts";
 import "./job_inputs_test.ts";

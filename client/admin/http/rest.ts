@@ -10,6 +10,7 @@ import type { TokenProvider } from "../../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
 import { fromBody, toBody } from "./names.ts";
 import { receive } from "./receive.ts";
+import { interruptible } from "../../internal/iterators.ts";
 
 /** Page size of a listing. */
 const PAGE_ITEMS = 1000;
@@ -157,11 +158,15 @@ export class Rest {
   }
 
   /** Iterates over all pages of a listing. */
-  async *pages<Item>(path: string, query: Query = {}): AsyncGenerator<Item, void, void> {
+  pages<Item>(path: string, query: Query = {}): AsyncGenerator<Item, void, void> {
+    return interruptible((ended) => this.#pages<Item>(path, query, ended));
+  }
+
+  async *#pages<Item>(path: string, query: Query, signal: AbortSignal): AsyncGenerator<Item> {
     let cursor: string | undefined;
     do {
       const page: { readonly items: readonly Item[]; readonly nextCursor?: string } = await this
-        .get(path, { query: { ...query, limit: PAGE_ITEMS, cursor } });
+        .get(path, { query: { ...query, limit: PAGE_ITEMS, cursor }, signal });
       yield* page.items;
       cursor = page.nextCursor;
     } while (cursor !== undefined);
