@@ -203,6 +203,7 @@ export interface BatchGroupHandle extends GroupHandle {
    * Like `consume`, but passes many records to one call, sorted by shard and offset. Returning acks
    * them all, and throwing fails them all. If the handler returns an array with one item for each
    * record, an `Error` in it fails that record, or in an ordered group the whole batch.
+   * Without order, a last attempt that throws is repeated in halves, to find the bad records.
    *
    * @example
    * ```ts

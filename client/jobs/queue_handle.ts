@@ -113,8 +113,10 @@ export class FelixQueue<Data, Result, Input = Data>
     handler: types.BatchHandler<Data, Result>,
     options: types.BatchOptions<Data> = {},
   ): GroupWorker {
-    this.#core.hooks.optionNames.isObject("queue.workBatch", options);
-    return work(this.#link, this.#values.schema, ...batching(handler, options));
+    const { optionNames } = this.#core.hooks;
+    optionNames.isObject("queue.workBatch", options);
+    const batched = batching(handler, options, optionNames.warnOnce);
+    return work(this.#link, this.#values.schema, ...batched);
   }
 
   async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {

@@ -90,8 +90,8 @@ Deno.test("return ends the iterators of a client", async (test) => {
   const held = async () =>
     await broker.metric("felix_sub_connection_subscribers") +
     await broker.metric("felix_cache_watches");
-  const isHeld = () => poll(async () => await held() > 0, { what: "a subscription or watch" });
-  const freed = () => poll(async () => await held() === 0, { what: "no subscription or watch" });
+  const isHeld = () => poll(async () => await held() > 0, { everyMs: 250 });
+  const freed = () => poll(async () => await held() === 0, { everyMs: 250 });
   const step = (name: string, run: (client: FelixClient) => Promise<unknown>) =>
     test.step(name, async () => {
       await using client = await connectTo(broker);

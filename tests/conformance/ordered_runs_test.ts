@@ -6,6 +6,7 @@ import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings } from "../support/warnings.ts";
 
 const BY_SHARD = { ordered: "shard" } as const;
 const QUICK = { retry: { baseMs: 1, maxMs: 2 }, onError() {} };
@@ -160,6 +161,53 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
     assertEquals(await open().deadLetters(), [{ shard: 0, offset: 7n }]);
   },
 
+  async "without order, the last attempt is halved down to the bad records"(open, client) {
+    const bad = [0, 1, 77, COUNT - 1];
+    // The worker's limit, and then the group's.
+    for (const limit of [{ maxAttempts: 2 }, {}]) {
+      const group = client.group("events", `${open({}).name}-${limit.maxAttempts}`);
+      const seen: number[] = [];
+      await using _member = group.consumeBatch((records) => {
+        const numbers = records.map((record) => record.json<number>());
+        if (numbers.some((number) => bad.includes(number))) throw new Error("bad");
+        seen.push(...numbers);
+      }, { ...QUICK, retry: { baseMs: 0, ...limit }, size: COUNT, lingerMs: 200 });
+      await drained(group);
+      assertEquals((await group.deadLetters()).map(({ offset }) => Number(offset)), bad);
+      assertEquals(seen.sort((a, b) => a - b), ALL.filter((number) => !bad.includes(number)));
+    }
+  },
+
+  async "halving gives up after 20 failures, and never repeats a single attempt"(open, client) {
+    for (const [maxAttempts, expected] of [[1, 1], [2, 1 + 20]] as const) {
+      const group = client.group("events", `${open({}).name}-${maxAttempts}`);
+      let calls = 0;
+      await using _member = group.consumeBatch(() => {
+        calls++;
+        throw new Error("down");
+      }, { ...QUICK, retry: { baseMs: 0, maxAttempts }, size: COUNT, lingerMs: 3_600_000 });
+      await drained(group);
+      assertEquals([calls, (await group.deadLetters()).length], [expected, COUNT]);
+    }
+  },
+
+  async "a worker that has stopped waiting starts no further half"(open) {
+    let calls = 0;
+    const member = open({}).consumeBatch(async () => {
+      if (++calls === 3) await member.stop();
+      throw new Error("down");
+    }, {
+      ...QUICK,
+      retry: { baseMs: 0, maxAttempts: 2 },
+      size: COUNT,
+      lingerMs: 3_600_000,
+      drainMs: 0,
+    });
+    await member.done;
+    await sleep(20);
+    assertEquals([calls, await open({}).deadLetters()], [3, []]);
+  },
+
   async "a typed batch has data, and times out"(open, client) {
     const codec = {
       encode: (value: unknown) => new TextEncoder().encode(`${value}`),
@@ -187,4 +235,22 @@ Deno.test("runs and batches", async (test) => {
     const open: Open = (options = BY_SHARD) => client.group("events", `view-${at}`, options);
     await test.step(name, () => run(open, client));
   }
+});
+
+Deno.test("rejected outcomes of a batch count as successes, with one warning", async () => {
+  using warnings = captureWarnings(/rejected outcomes.*new Error\(each.reason\)/);
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events");
+  const group = client.group("events", "view");
+  const handle = (values: unknown[]) =>
+    Promise.allSettled(values.map((value) => value === "bad" ? Promise.reject("503") : value));
+  await using _worker = queue.workBatch((jobs) => handle(jobs.map(({ data }) => data)));
+  await using _member = group.consumeBatch((records) => handle(records.map((one) => one.json())));
+  for (const [data, count] of [["good", 0], ["bad", 2], ["bad", 2]] as const) {
+    await (await queue.add(data)).result();
+    await drained(group);
+    assertEquals(warnings.texts.length, count);
+  }
+  assertEquals(await group.deadLetters(), []);
 });
