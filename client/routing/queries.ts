@@ -225,7 +225,9 @@ function notFound(
   kind: "stream" | "cache",
   context: { readonly operation: string; readonly resource: string },
 ): NotFoundError {
-  const message = `${kind} not found: ${context.resource}${howToCreate(kind)}`;
+  // A broker gives the same answer for a name that the token may not see.
+  const causes = `${kind} not found: ${context.resource}, or the token has no permission for it`;
+  const message = causes + howToCreate(kind);
   return new NotFoundError({ message, ...context, retryable: true });
 }
 

@@ -1,8 +1,8 @@
 // A missing permission is reported as `forbidden` and named. It does not affect other calls,
 // although it ends the stream that they share (spec/wire.md §7.3, spec/client.md §12.5).
 
-import { AuthError } from "@felix/client/errors";
-import { assertEquals, assertRejects } from "@std/assert";
+import { AuthError, NotFoundError } from "@felix/client/errors";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -38,5 +38,21 @@ Deno.test("a `forbidden` error names the missing permission", async () => {
   };
   for (const [permission, call] of Object.entries(calls)) {
     await assertRejects(call, AuthError, `forbidden: the token lacks ${permission}`);
+  }
+});
+
+Deno.test("a name that the token may not see is reported with both possible causes", async () => {
+  await using broker = await DevBroker.start();
+  const token = await broker.mintToken(["stream.read:stream:t1/default/wide"]);
+  await using client = await connectTo(broker, { token });
+  const sessions = client.cache("sessions");
+  const calls = [
+    () => sessions.clear(),
+    () => Array.fromAsync(sessions.entries()),
+    () => client.stream("events").routing(),
+  ];
+  for (const call of calls) {
+    const error = await assertRejects(call, NotFoundError);
+    assertMatch(error.message, /not found: default\/\w+, or the token has no permission for it/);
   }
 });
