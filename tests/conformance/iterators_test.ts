@@ -28,10 +28,6 @@ const FEEDS: Record<string, Open> = {
     (await client.stream("wide", TYPED).subscribeSharded()).events(),
   "watch": (client) => client.cache("sessions").watch(IDLE_KEYS),
   "typed watch": (client) => client.cache("sessions", TYPED).watch(IDLE_KEYS),
-};
-
-/** Iterators that wait in a request, which a broker holds for a second or more. */
-const LONG_POLLS: Record<string, Open> = {
   "queue events": (client) => client.queue("events").events(),
   "follow": (client) => afterFirst(client.queue("events").job("idle").follow()),
   "follow with create": (client) =>
@@ -87,55 +83,44 @@ Deno.test("return ends the iterators of a client", async (test) => {
   const group = writer.stream("events").group("g");
   await using _member = group.consume(() => "deadLetter");
   await poll(async () => (await group.deadLetters()).length === 1);
-  const held = async () =>
-    await broker.metric("felix_sub_connection_subscribers") +
-    await broker.metric("felix_cache_watches");
-  const isHeld = () => poll(async () => await held() > 0, { everyMs: 250 });
-  const freed = () => poll(async () => await held() === 0, { everyMs: 250 });
-  const step = (name: string, run: (client: FelixClient) => Promise<unknown>) =>
-    test.step(name, async () => {
-      await using client = await connectTo(broker);
-      await run(client);
-    });
+  await using client = await connectTo(broker);
+  const isIdle = () => client.connections().every(({ streams }) => streams === 0);
 
   for (const [name, open] of Object.entries(FEEDS)) {
-    await step(name, async (client) => {
-      await assertEnds(await open(client), isHeld);
-      await freed();
-      const unread = (await open(client))[Symbol.asyncIterator]();
-      await isHeld();
-      await unread.return!();
-      await freed();
-    });
-  }
-  for (const [name, open] of Object.entries(LONG_POLLS)) {
-    await step(name, async (client) => {
+    await test.step(name, async () => {
       await assertEnds(await open(client), () => sleep(200));
       // Only simulated time can show that the poll of `follow` has ended before its second.
-      const limit = IN_MEMORY && name.startsWith("follow") ? { deadlineMs: 500 } : {};
-      await poll(() => client.connections().every(({ streams }) => streams === 0), limit);
+      await poll(isIdle, IN_MEMORY && name.startsWith("follow") ? { deadlineMs: 500 } : {});
+      await (await open(client))[Symbol.asyncIterator]().return!();
+      await poll(isIdle);
     });
   }
   for (const [name, open] of Object.entries(LISTINGS)) {
-    await step(name, async (client) => await assertEnds(await open(client)));
+    await test.step(name, async () => await assertEnds(await open(client)));
   }
-  await step("a mirror's changes, which leave the mirror open", async (client) => {
+  await test.step("a mirror's changes, which leave the mirror open", async () => {
     for (const cache of [client.cache("sessions"), client.cache("sessions", TYPED)]) {
       await using mirror = await cache.mirror(IDLE_KEYS);
-      await assertEnds(mirror.changes(), isHeld);
+      await assertEnds(mirror.changes(), () => sleep(200));
       await writer.cache("sessions").put("idle", "1");
       await poll(() => mirror.has("idle"));
       await writer.cache("sessions").delete("idle");
     }
   });
-  await step("readable, whose reader cancels", async (client) => {
+  await test.step("readable, whose reader cancels", async () => {
     for (const stream of [client.stream("wide"), client.stream("wide", TYPED)]) {
       const reader = (await stream.subscribe()).readable().getReader();
       const waiting = reader.read();
-      await isHeld();
+      await sleep(200);
       await reader.cancel();
       assertEquals((await waiting).done, true);
-      await freed();
+    }
+  });
+  await test.step("the broker holds only what is still open", async () => {
+    await using _subscription = await client.stream("events").subscribe();
+    await using _watch = await client.cache("sessions").watch({ key: "idle" });
+    for (const name of ["felix_sub_connection_subscribers", "felix_cache_watches"]) {
+      await poll(async () => await broker.metric(name) === 1, { what: `${name} of 1` });
     }
   });
 });

@@ -83,6 +83,12 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
       assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
     });
   }
+  await test.step("schemas", async () => {
+    const program = programOf(await read("docs/schemas.md"));
+    // The repository's configuration has Zod, which the project does not.
+    const command = `${deno} run -A --config '${REPOSITORY_ROOT.pathname}deno.json'`;
+    assertEquals(await run(command, "schemas.ts", program), promisedBy(program));
+  });
   await test.step("the examples of the client's README run", async () => {
     await using plane = await LocalControlPlane.start();
     await done(felixIn(plane.directory), "namespace create default");
