@@ -3,14 +3,20 @@
 
 import type { BatchGroupHandle } from "../groups/group_types.ts";
 import { checkHandler } from "../groups/worker/worker_options.ts";
-import { refuse } from "../jobs/job_content.ts";
+import { refuse } from "../internal/arguments.ts";
 import type { Batcher } from "../publish/batcher.ts";
 import type { IdempotentProducer } from "../publish/producer_types.ts";
+import type { PublishResult } from "../publish/publish_options.ts";
+import type { RecordLike } from "../publish/record_blocks.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { ShardedSubscription, ShardItem } from "../subscribe/sharded_types.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
+import type { CallOptions } from "../types.ts";
 import type * as types from "./stream_types.ts";
-import { mapped, overlay, type Values, withData } from "./values.ts";
+import { mapped } from "../internal/iterators.ts";
+import { overlay } from "./overlay.ts";
+import type { TypedCalls } from "./typed_calls.ts";
+import { withData } from "../values/outcome.ts";
 
 interface Stored {
   readonly payload: Uint8Array;
@@ -32,21 +38,42 @@ function listOf<Item>(items: readonly Item[], operation: string): readonly Item[
   return items;
 }
 
+/** Publishes `all` through a plain `publishBatch`, which takes a subject as a part of a record. */
+async function writeBatch<Options extends CallOptions>(
+  calls: TypedCalls<unknown>,
+  operation: string,
+  all: readonly unknown[],
+  options: (Options & types.BatchSubjects) | undefined,
+  plain: { publishBatch(records: RecordLike[], options?: Options): Promise<PublishResult> },
+): Promise<PublishResult> {
+  const { length } = listOf(all, operation);
+  if (options?.subjects === undefined) {
+    const send = (payloads: Uint8Array[]) => plain.publishBatch(payloads, options);
+    return await calls.write(operation, all, options, send);
+  }
+  const { subjects: given, ...rest } = options;
+  const subjects: string[] = Array.isArray(given) ? [...given] : [];
+  const isOneEach = subjects.length === length &&
+    subjects.every((subject) => typeof subject === "string");
+  refuse(isOneEach ? null : "subjects must be an array with one subject for each value", operation);
+  return await calls.write(operation, all, options, (payloads) => {
+    const records = payloads.map((payload, at) => ({ payload, subject: subjects[at] }));
+    return plain.publishBatch(records, rest as Options);
+  });
+}
+
 export function typedStream<Data>(
   stream: StreamHandle,
-  values: Values<Data>,
+  calls: TypedCalls<Data>,
 ): types.TypedStream<Data, unknown> {
   const decode: Decode<Data> = async (record) =>
-    withData(record, await values.outcomeOf(record.payload, "read", () => placeOf(record)));
+    withData(record, await calls.values.outcomeOf(record.payload, "read", () => placeOf(record)));
   return overlay(
     stream,
     {
       publish: (data, options) =>
-        values.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
-      async publishBatch(all, options) {
-        const send = (payloads: Uint8Array[]) => stream.publishBatch(payloads, options);
-        return await values.write("publishBatch", listOf(all, "publishBatch"), options, send);
-      },
+        calls.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
+      publishBatch: (all, options) => writeBatch(calls, "publishBatch", all, options, stream),
       async publishMany(records, options) {
         const operation = "publishMany";
         const areWrapped = listOf(records, operation).every((record) => "data" in Object(record));
@@ -59,21 +86,21 @@ export function typedStream<Data>(
             records.map(({ data: _, ...fields }, at) => ({ ...fields, payload: payloads[at]! })),
             options,
           );
-        return await values.write(operation, records.map(({ data }) => data), options, send);
+        return await calls.write(operation, records.map(({ data }) => data), options, send);
       },
       commit: (event, options) =>
-        values.write("commit", [event], options, ([payload]) => stream.commit(payload!, options)),
+        calls.write("commit", [event], options, ([payload]) => stream.commit(payload!, options)),
       async read(options) {
         const page = await stream.read(options);
         return { ...page, records: await Promise.all(page.records.map(decode)) };
       },
-      producer: async (options) => typedProducer(await stream.producer(options), values),
-      batcher: (options) => typedBatcher(stream.batcher(options), values),
+      producer: async (options) => typedProducer(await stream.producer(options), calls),
+      batcher: (options) => typedBatcher(stream.batcher(options), calls),
       writable(options) {
         const writer = stream.writable(options).getWriter();
         return new WritableStream({
           write: (data) =>
-            values.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
+            calls.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
           close: () => writer.close(),
           abort: (reason) => writer.abort(reason),
         });
@@ -88,29 +115,26 @@ export function typedStream<Data>(
 
 function typedProducer(
   producer: IdempotentProducer,
-  values: Values<unknown>,
+  calls: TypedCalls<unknown>,
 ): types.TypedProducer<unknown> {
   const operation = "producer.publish";
-  const close = () => values.inTurn("producer.close", {}, () => producer.close());
+  const close = () => calls.inTurn("producer.close", {}, () => producer.close());
   return overlay(
     producer,
     {
       publish: (data, options) =>
-        values.write(
+        calls.write(
           operation,
           [data],
           options,
           ([payload]) => producer.publish(payload!, options),
         ),
-      async publishBatch(all, options) {
-        const send = (payloads: Uint8Array[]) => producer.publishBatch(payloads, options);
-        return await values.write(operation, listOf(all, operation), options, send);
-      },
+      publishBatch: (all, options) => writeBatch(calls, operation, all, options, producer),
       async publishBatches(batches, options) {
         const sizes = listOf(batches, operation).map((batch) => listOf(batch, operation).length);
         const send = (payloads: Uint8Array[]) =>
           producer.publishBatches(sizes.map((size) => payloads.splice(0, size)), options);
-        return await values.write(operation, batches.flat(), options, send);
+        return await calls.write(operation, batches.flat(), options, send);
       },
       close,
       [Symbol.asyncDispose]: close,
@@ -118,15 +142,15 @@ function typedProducer(
   );
 }
 
-function typedBatcher(batcher: Batcher, values: Values<unknown>): types.TypedBatcher<unknown> {
+function typedBatcher(batcher: Batcher, calls: TypedCalls<unknown>): types.TypedBatcher<unknown> {
   return overlay(
     batcher,
     {
       add: (data, key) =>
-        values.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
-      flush: () => values.inTurn("batcher.flush", {}, () => batcher.flush()),
+        calls.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
+      flush: () => calls.inTurn("batcher.flush", {}, () => batcher.flush()),
       [Symbol.asyncDispose]: () =>
-        values.inTurn("batcher.flush", {}, async () => await batcher[Symbol.asyncDispose]()),
+        calls.inTurn("batcher.flush", {}, async () => await batcher[Symbol.asyncDispose]()),
     } satisfies Partial<types.TypedBatcher<unknown>>,
   );
 }
