@@ -28,6 +28,8 @@ step installed full main npm,postgres deno task test-installed
 step releases full main npm,python,nats-server,redis-server deno task test-releases
 step recipes full main npm deno task test-recipes
 step medusa full main npm,postgres,redis-server deno task test-medusa
+step release full main npm deno task release --dry-run
+step workflows full main actionlint actionlint
 step windows named main npm,wine deno task test-windows
 
 # Clusters of real processes depend on timing, so their steps share a lane.
@@ -56,6 +58,7 @@ step interop full quiet npm,python,nats-server,redis-server deno task test "${th
 step upgrade full quiet python deno task test-upgrade
 
 # The simulations run in virtual time, so they take whatever CPU the other lanes leave idle.
+# They read no Markdown, so `--resume` does not repeat them when only that has changed.
 step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 2 --jobs 1

@@ -1,7 +1,7 @@
 # Provides the programs that the steps of `.ci/run` need. `fetch_NAME` installs a program that is
-# missing, and never starts a server.
+# missing or too old, and never starts a server.
 
-export PATH="$PATH:$scratch/helm/bin:$scratch/go/bin:$scratch/usr/bin:$scratch/usr/sbin"
+for folder in helm/bin go/bin actionlint/bin usr/bin usr/sbin; do PATH="$scratch/$folder:$PATH"; done
 
 # The pinned Deno on the PATH: the one that is there, or npm's package of the same version.
 provide_deno() {
@@ -15,31 +15,52 @@ provide_deno() {
 provide() {
   if locate_tool "$1"; then return; fi
   "fetch_$1" >"$scratch/fetch.log" 2>&1 || tail "$scratch/fetch.log"
+  hash -r
   locate_tool "$1"
+}
+
+# Whether the first version that a command prints is at least `minimum`.
+at_least() {
+  local minimum=$1 version
+  shift
+  command -v "$1" || return
+  version=$("$@" 2>&1 | grep -oEm 1 '[0-9]+\.[0-9]+' | head -n 1)
+  printf '%s\n' "$minimum" "$version" | sort -CV && return
+  echo "$1 is version $version, and must be $minimum or later." && false
 }
 
 locate_tool() {
   case $1 in
     python) python3 -c 'import venv, ensurepip' 2>/dev/null && command -v python3 ;;
     postgres) command -v postgres || compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
+    npm) at_least 20.16 node --version && command -v npm ;;
+    nats-server) at_least 2.11 nats-server --version ;;
+    redis-server) at_least 6.2 redis-server --version ;;
+    go) at_least 1.21 go version ;;
+    helm) at_least 3.0 helm version --short ;;
+    javac) at_least 17.0 javac -version ;;
     *) command -v "$1" ;;
   esac
 }
 
+as_root() { if ((EUID == 0)); then "$@"; else sudo "$@"; fi; }
+
 apt_install() {
-  timeout 60 apt-get update -qq || true
-  DEBIAN_FRONTEND=noninteractive timeout 300 apt-get install -y -qq --no-install-recommends "$@"
+  as_root timeout 60 apt-get update -qq || true
+  as_root env DEBIAN_FRONTEND=noninteractive \
+    timeout 300 apt-get install -y -qq --no-install-recommends "$@"
 }
 
 # For a package whose installation would start a server.
 apt_unpack() (
   cd "$scratch"
-  timeout 60 apt-get update -qq || true
+  as_root timeout 60 apt-get update -qq || true
   timeout 120 apt-get download -qq "$1" && dpkg-deb -x "$1"_*.deb .
 )
 
 conda_install() { timeout 300 micromamba create -y -q -p "$scratch/$1" -c conda-forge "$2"; }
 
+fetch_actionlint() { conda_install actionlint actionlint; }
 fetch_chromium() { apt_install chromium; }
 fetch_go() { conda_install go go-nocgo; }
 fetch_helm() { conda_install helm kubernetes-helm; }
@@ -47,7 +68,7 @@ fetch_javac() { apt_install default-jdk-headless; }
 fetch_kcat() { apt_install kcat; }
 fetch_mvn() { apt_install maven; }
 fetch_nginx() { apt_unpack nginx; }
-fetch_npm() { echo "Install Node.js 20 or later, with npm." && false; }
+fetch_npm() { echo "Install Node.js 20.16 or later, with npm." && false; }
 fetch_promtool() { apt_unpack promtool || apt_unpack prometheus; }
 fetch_python() { apt_install python3 python3-venv; }
 fetch_wine() { echo "Install Wine 10. V8 does not start under Debian 12's Wine 8." && false; }
@@ -61,7 +82,7 @@ fetch_nats-server() {
 # PostgreSQL is installed without a cluster.
 fetch_postgres() {
   apt_install postgresql-common &&
-    echo 'create_main_cluster = false' >>/etc/postgresql-common/createcluster.conf &&
+    as_root tee -a /etc/postgresql-common/createcluster.conf <<<'create_main_cluster = false' &&
     apt_install postgresql
 }
 

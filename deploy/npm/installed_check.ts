@@ -426,3 +426,35 @@ Deno.test("the libraries install together, and their types pass a strict compile
     folder.path,
   );
 });
+
+const KEYV_PROGRAM = `
+import { connect } from "@felix/client";
+import { keyvStore } from "@felix/client/keyv";
+import { Keyv } from "keyv";
+
+const client = await connect();
+const keyv = new Keyv({ store: keyvStore(client.cache("keyv", { create: true })) });
+await keyv.set("a", { b: 1 }, 60_000);
+console.log(await keyv.get("a"), await keyv.delete("a"), await keyv.has("a"));
+await client.close();
+`;
+
+Deno.test("the client works with the newest Node, TypeScript and Keyv", async () => {
+  await using folder = await temporaryFolder();
+  const { path } = folder;
+  const newest = ["node", "@types/node", "typescript", "keyv"].map((name) => `${name}@latest`);
+  await run("npm", ["install", CLIENT_TARBALL, ...newest], path);
+  await Deno.writeTextFile(`${path}/keyv.mts`, KEYV_PROGRAM);
+  await run(
+    "npx",
+    ["tsc", "--strict", "--module", "nodenext", "--types", "node", "keyv.mts"],
+    path,
+  );
+  const node = `${path}/node_modules/.bin/node`;
+  const deno = `'${Deno.execPath()}' run -A --config '${ROOT}deno.json'`;
+  const dev = `${deno} '${ROOT}broker/dev/dev.ts' --port 0 --metrics-port 0`;
+  await serve(dev, path, () => Deno.stat(`${path}/.felix/dev.json`), async () => {
+    await tourIn([node], path);
+    assertEquals(await run(node, ["keyv.mjs"], path), "{ b: 1 } true false\n");
+  });
+});

@@ -20,12 +20,22 @@ async function readJson<Content>(path: string): Promise<Content> {
   return JSON.parse(await Deno.readTextFile(path)) as Content;
 }
 
+/** In a GitHub workflow, adds the repository to a manifest. npm's provenance needs it. */
+async function nameRepository(path: string): Promise<void> {
+  const name = Deno.env.get("GITHUB_REPOSITORY");
+  if (name === undefined) return;
+  const repository = { type: "git", url: `git+${Deno.env.get("GITHUB_SERVER_URL")}/${name}.git` };
+  const manifest = { ...await readJson<object>(path), repository };
+  await Deno.writeTextFile(path, JSON.stringify(manifest, null, 2));
+}
+
 /** Packs the folder that `fill` populates; returns the tarball's path. */
 async function pack(path: string, fill: (folder: string) => Promise<void>): Promise<string> {
   const folder = await Deno.makeTempDir({ prefix: "felix-package-" });
   try {
     await Deno.mkdir(join(folder, "package"));
     await fill(join(folder, "package"));
+    await nameRepository(join(folder, "package", "package.json"));
     await run("tar", ["-czf", path, "-C", folder, "package"], ".");
     return path;
   } finally {

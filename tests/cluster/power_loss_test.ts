@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { connect, type FelixClient } from "@felix/client";
 import { Machines } from "../support/clusters/machines.ts";
-import { mayMount } from "../support/mounts.ts";
+import { mayMount, skippedWithoutRoot } from "../support/mounts.ts";
 import { poll, sleep } from "../support/poll.ts";
 
 const SHARDS = [0, 1, 2, 3, 4, 5];
@@ -152,7 +152,8 @@ async function freezeUnder(load: Load, machines: Machines, ids: readonly number[
 }
 
 // Mounting needs privileges that not every machine grants, and a file needs a loop device.
-const ignore = !await mayMount() || !await Deno.stat("/dev/loop-control").catch(() => null);
+const cannotLoop = !await mayMount() || !await Deno.stat("/dev/loop-control").catch(() => null);
+const ignore = skippedWithoutRoot(cannotLoop, "power loss");
 
 for (const mode of ["on_commit", "shared"]) {
   for (const ids of [[1], [1, 2, 3]]) {

@@ -9,7 +9,7 @@ import { dirname } from "@std/path";
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { connectTo, readTexts } from "../support/dev_client.ts";
-import { mayMount, succeeds } from "../support/mounts.ts";
+import { mayMount, skippedWithoutRoot, succeeds } from "../support/mounts.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -52,7 +52,7 @@ async function fillAndFree(broker: DevBroker, data: string): Promise<void> {
 Deno.test({
   name: "a full disk refuses publishes, serves reads and recovers when freed",
   // Mounting needs privileges that not every machine grants.
-  ignore: !await mayMount(),
+  ignore: skippedWithoutRoot(!await mayMount(), "a full disk"),
   fn: async () => {
     await using broker = await DevBroker.start({
       durable: true,
@@ -110,7 +110,7 @@ Deno.test({
 Deno.test({
   name: "records that only the shared fsync file has are served once the disk has space for them",
   // Mounting needs privileges that not every machine grants.
-  ignore: !await mayMount(),
+  ignore: skippedWithoutRoot(!await mayMount(), "a full disk"),
   fn: async () => {
     const env = { FELIX_DURABLE_RESERVE_BYTES: "0", FELIX_DURABLE_FSYNC_MODE: "shared" };
     await using broker = await DevBroker.start({ durable: true, env });

@@ -7,6 +7,7 @@ import { cannotMount, inContainer, LIMIT, OWN_CGROUP, V1_ROOT } from "../support
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { cleanEnvironment } from "../support/server_process.ts";
+import { skippedWithoutRoot } from "../support/mounts.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { succeed, testWith } from "./program.ts";
 
@@ -33,7 +34,7 @@ function mibIn(text: string, name: string): number {
 
 Deno.test({
   name: "`deno task dev` fits the heap and the budgets into its container",
-  ignore: cannotMount, // It needs root on Linux.
+  ignore: skippedWithoutRoot(cannotMount, "the limits of a container"), // It needs root on Linux.
   async fn() {
     await using folder = await temporaryFolder();
     const flags = ["--state", folder.path, "--port", "0", "--metrics-port", "0"];
@@ -54,7 +55,7 @@ Deno.test({
 
 Deno.test({
   name: "`deno task broker` sizes the heap by the container or by the setting",
-  ignore: cannotMount, // It needs root on Linux.
+  ignore: skippedWithoutRoot(cannotMount, "the limits of a container"), // It needs root on Linux.
   async fn() {
     const task = [Deno.execPath(), "task", "-q", "broker", "--print-config"];
     const env = { FELIX_CONTROLPLANE_URL: "http://127.0.0.1:1" };

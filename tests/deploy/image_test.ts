@@ -4,6 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
+import { skippedWithoutRoot } from "../support/mounts.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { followPage } from "./docker_page.ts";
 import { buildImages, commandIn, type Image } from "./image.ts";
@@ -39,7 +40,7 @@ async function owner(image: Image, path: string): Promise<number | null> {
 Deno.test({
   name: "both images run as non-root, and docs/deployment.md works",
   // Skip unless running as root: as with Docker, only root can change a folder's owner.
-  ignore: Deno.uid() !== 0,
+  ignore: skippedWithoutRoot(Deno.uid() !== 0, "the images"),
   fn: async () => {
     await using folder = await temporaryFolder();
     await Deno.chmod(folder.path, 0o755);

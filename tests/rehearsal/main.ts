@@ -3,6 +3,7 @@
 
 import { parseArgs } from "node:util";
 import { cannotMount } from "../support/container.ts";
+import { skippedWithoutRoot } from "../support/mounts.ts";
 import { print } from "../support/print.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { type Build, prepareBuild } from "./build.ts";
@@ -92,8 +93,8 @@ for (const [name, condition] of Object.entries(CONDITIONS)) {
     // An upgraded server is not finalized, so it has only the features of the oldest build.
     .filter((row) => !condition.isUpgrade || canRun(builds.at(-1)!, row));
   if (rows.length === 0) continue;
-  if (condition.isUpgrade && cannotMount) print(`${name}: skipped, since its container needs root`);
-  else results.push(...await rehearse(builds, condition, rows));
+  if (condition.isUpgrade && skippedWithoutRoot(cannotMount, name)) continue;
+  results.push(...await rehearse(builds, condition, rows));
 }
 const failed = results.filter((hasPassed) => !hasPassed).length;
 const isOk = failed === 0 && results.length > 0;

@@ -40,10 +40,11 @@ function entriesOf({ task, args }: Step, files: readonly RepositoryFile[]): read
   return paths.length === 0 ? [] : select(paths, files).files;
 }
 
-/** The files with tests that no step starts, imports, or copies from `ROOT`. */
-function withoutStep(steps: readonly Step[], files: readonly RepositoryFile[]): string[] {
-  const code = files.filter(({ path }) => /\.(?:tsx?|m?js)$/.test(path));
-  const texts = new Map(code.map(({ path, text }) => [path, text]));
+const isCode = ({ path }: RepositoryFile) => /\.(?:tsx?|m?js)$/.test(path);
+
+/** The files that the steps start, import, or copy from `ROOT`. */
+function reachedBy(steps: readonly Step[], files: readonly RepositoryFile[]): Set<string> {
+  const texts = new Map(files.filter(isCode).map(({ path, text }) => [path, text]));
   const reached = new Set(steps.flatMap((step) => entriesOf(step, files)));
   for (const path of reached) {
     const uses = texts.get(path)?.matchAll(/from "(\.[^"]+)"|\{ROOT\}([\w/.]+)/g) ?? [];
@@ -51,6 +52,13 @@ function withoutStep(steps: readonly Step[], files: readonly RepositoryFile[]): 
       reached.add(copied ?? resolveRelative(path, imported!));
     }
   }
+  return reached;
+}
+
+/** The files with tests that no step reaches. */
+function withoutStep(steps: readonly Step[], files: readonly RepositoryFile[]): string[] {
+  const code = files.filter(isCode);
+  const reached = reachedBy(steps, files);
   const hasTests = ({ path, text }: RepositoryFile) =>
     /[_.](?:test|check)\.\w+$/.test(path) || text.includes("Deno.test(");
   return code.filter(hasTests).map(({ path }) => path).filter((path) => !reached.has(path));
@@ -108,12 +116,14 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
       step next full clusters - true
       step skips named main - echo Skipped for lack of permissions.
       step empty named main - echo "ok | 0 passed | 0 failed"
+      step mounts named main - echo Skipped without root: mounts
       step tool named main missing true' >.ci/steps.sh
     .ci/run "$@"; echo "exit $?"`;
   const cases: [string[], RegExp][] = [
     [[], /-- seeds: .*\n-- total: \d+ s; CPU .*\n\n4 passed, 0 failed\nexit 0/],
     [["--full"], /failed: broken\n\n5 passed, 1 failed\nexit 1/],
     [["skips", "empty"], /failed: skips empty\n\n0 passed, 2 failed\nexit 1/],
+    [["mounts"], /partly skipped, for lack of root: mounts\n\n1 passed, 0 failed\nexit 0/],
     [["tool"], /failed: install-missing\n\n1 passed, 1 failed\nexit 1/],
     [["tests", "test"], /^exit 2\nNo step is named test\./],
   ];
@@ -149,6 +159,42 @@ Deno.test("only --resume skips steps, and only those that passed on the same fil
     "tool 1 passed",
     "tool 1 passed",
   ]);
+});
+
+Deno.test("after a change to Markdown, --resume repeats the steps that may read it", async () => {
+  const script = `${PROJECT}
+    echo 'step guides gate main - true
+      step seeds gate idle - true' >.ci/steps.sh
+    commit() { git add . && git -c user.name=a -c user.email=a@example.com commit -qm a; }
+    run() { .ci/run --resume | grep -oP '^== \\K(guides|seeds)$' | xargs; }
+    git init -q && commit && run
+    touch guide.md && commit && run
+    touch code.ts && commit && run`;
+  assertEquals((await succeed("bash", ["-c", script, ROOT])).trim().split("\n"), [
+    "guides seeds",
+    "guides",
+    "guides seeds",
+  ]);
+});
+
+Deno.test("the steps of the idle lane name no Markdown file", () => {
+  const steps = STEPS.filter(({ lane }) => lane === "idle");
+  const readers = FILES.filter(isCode).filter(({ text }) =>
+    /^[^/*\n]*(?:\/[^/*\n]+)*\.md["`]/m.test(text)
+  );
+  const reached = reachedBy(steps, FILES);
+  assertEquals(readers.map(({ path }) => path).filter((path) => reached.has(path)), []);
+});
+
+Deno.test("a tool that is too old counts as missing", async () => {
+  const script = `scratch=$(mktemp -d) && trap 'rm -r "$scratch"' EXIT
+    source "$0/.ci/tools.sh" && mkdir -p "$scratch/usr/bin"
+    for version in 2.9.10 2.11.0 2.15.3; do
+      echo "echo nats-server: v$version" >"$scratch/usr/bin/nats-server"
+      chmod +x "$scratch/usr/bin/nats-server"
+      locate_tool nats-server >/dev/null && echo found || echo missing
+    done`;
+  assertEquals(await succeed("bash", ["-c", script, ROOT]), "missing\nfound\nfound\n");
 });
 
 Deno.test("the quiet lane waits for the busy lanes, but not for the idle one", async () => {
