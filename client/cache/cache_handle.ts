@@ -202,7 +202,9 @@ export interface FullCacheHandle extends LockingCacheHandle {
    * Deletes all entries, or those whose keys have a prefix, and returns their number. Locks and
    * counters stay. Brokers delete in slices, so other clients can see a part of the entries gone,
    * and what they write meanwhile may stay. A slice that is repeated after a failover is not
-   * counted twice, and may not be counted at all.
+   * counted twice, and may not be counted at all. This client's calls on single keys continue
+   * meanwhile, but once they have written about 1,500 keys of a shard, its writes to further keys
+   * wait until that shard is cleared.
    * @throws {OutcomeUnknownError} some entries may have been deleted; it is safe to call again
    * @throws {UnsupportedError} the broker does not support it
    */
