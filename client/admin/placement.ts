@@ -68,6 +68,10 @@ export interface ShardCopies extends ShardKey {
   readonly restoring?: string;
   /** The fleet feature that must be enabled before the missing replicas are created. */
   readonly awaitsFeature?: string;
+  /** A replica that is missing or drained would fill every disk that could take it. */
+  readonly awaitsSpace?: true;
+  /** With `awaitsSpace`: the total size of the replicas that are missing or drained. */
+  readonly awaitedBytes?: number;
   /** The recommended action, if the shard is blocked on brokers that are gone. */
   readonly remedy?: string;
   /** The size of one replica, rounded up to whole MiB; absent until the leader reports it. */
@@ -107,7 +111,7 @@ export interface Placement {
   plan(): Promise<readonly PlanEntry[]>;
   /** The moves in progress. */
   moves(): Promise<readonly Move[]>;
-  /** Replication status; `onlyLacking` limits it to under-replicated shards. */
+  /** Replication status; `onlyLacking` limits it to shards that lack a replica or disk space. */
   replication(options?: { onlyLacking?: boolean }): Promise<ReplicationReport>;
   /** Whether automatic moves are paused. */
   isPaused(): Promise<boolean>;

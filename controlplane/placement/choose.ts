@@ -1,13 +1,32 @@
 // Picks brokers for a shard (spec/controlplane.md §9.4). Among brokers with capacity, leaders
 // prefer even load and followers prefer distinct failure domains; then the best score wins.
 
-import { lastOffset } from "./evidence.ts";
+import type { ShardAssignment } from "../model/records.ts";
+import { isHalted, lastOffset, members } from "./evidence.ts";
 import type { Broker, Fleet } from "./fleet.ts";
 import { fillOf } from "./machine_loads.ts";
 import type { Shard } from "./shard.ts";
 
 export function hasCapacity(broker: Broker): boolean {
   return broker.roles < broker.maxRoles;
+}
+
+/**
+ * Whether the space on the disk of broker `id` allows a copy of the shard. While a majority of the
+ * shard survives, a repair or a drain that waits does less harm than a full disk.
+ */
+export function mayCopyTo(
+  fleet: Fleet,
+  shard: Shard,
+  current: ShardAssignment,
+  id: string,
+): boolean {
+  if (!fleet.loads.wouldFill(shard, id)) return true;
+  const voters = members(current);
+  const usable = voters.filter((voter) =>
+    fleet.availability(shard, voter) !== "gone" && !isHalted(shard, voter)
+  );
+  return 2 * usable.length <= voters.length;
 }
 
 /** The candidates that pass each of `tests` in turn. A test that none passes is skipped. */

@@ -8,8 +8,9 @@ import type { PlacementInput } from "./input.ts";
 import { bytesOf } from "./machine_loads.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
 import { remedyFor } from "./remedy.ts";
-import { awaitsSpace } from "./rules/change_set.ts";
+import { followerAwaitsSpace } from "./rules/change_set.ts";
 import { nextReplacement } from "./rules/replica_balance.ts";
+import { leaderAwaitsSpace } from "./rules/start_move.ts";
 import type { Shard } from "./shard.ts";
 import { atOnce } from "./slices.ts";
 
@@ -47,8 +48,10 @@ export interface ReplicationItem extends ShardKey {
   readonly restoring?: string;
   /** The fleet feature that must be enabled before more replicas are created. */
   readonly awaits_feature?: string;
-  /** A missing replica would fill every disk that could take it. */
+  /** A replica that is missing or drained would fill every disk that could take it. */
   readonly awaits_space?: true;
+  /** With `awaits_space`: the total size of the replicas that are missing or drained. */
+  readonly awaited_bytes?: number;
   /** What an operator can do about a shard that waits for brokers that are gone. */
   readonly remedy?: string;
   /** The size of the leader's replica, rounded up to whole MiB. */
@@ -106,6 +109,13 @@ export function listMoves(input: PlacementInput): MoveItem[] {
   return openPass(input).shards.flatMap((shard) => describeMove(input, shard) ?? []);
 }
 
+function awaitsSpace(pass: Pass, shard: Shard): boolean {
+  const { assignment: current, owner } = shard;
+  if (current === undefined || !owner.durable || current.joining !== undefined) return false;
+  return followerAwaitsSpace(pass, shard, current) ||
+    (!isMoving(current) && leaderAwaitsSpace(pass, shard, current));
+}
+
 function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const { fleet } = pass;
   const remedy = remedyFor(pass, shard);
@@ -127,8 +137,10 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const halted = replicaSet.filter((id) => isHalted(shard, id)).sort()
     .map((node_id) => ({ node_id, ...report!.halted[node_id]! }));
   const rate = writeRateOf(pass.input, shard);
-  const lacksSpace = current < desired && joining === undefined && assignment !== undefined &&
-    awaitsSpace(pass, shard, assignment);
+  const staying = seated.filter((id) =>
+    fleet.availability(shard, id) === "live" && !fleet.isLastResort(id)
+  );
+  const awaited_bytes = Math.max(1, desired - staying.length) * bytesOf(shard);
   const isRestoring = joining !== undefined && assignment !== undefined &&
     !isRelocating(assignment);
   return {
@@ -142,22 +154,23 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
     ...(halted.length === 0 ? {} : { halted }),
     ...(isRestoring ? { restoring: joining } : {}),
     ...(owner.durable && owner.awaits !== undefined ? { awaits_feature: owner.awaits } : {}),
-    ...(lacksSpace ? { awaits_space: true as const } : {}),
+    ...(awaitsSpace(pass, shard) ? { awaits_space: true as const, awaited_bytes } : {}),
     ...(remedy === undefined ? {} : { remedy }),
     ...(report?.leader_bytes === undefined ? {} : { bytes: report.leader_bytes }),
     ...(rate === undefined ? {} : { records_per_second: rate }),
   };
 }
 
-/** Lists the replication status of all shards, or only the under-replicated ones. */
+/** Lists the replication status of all shards, or of those that lack a replica or space. */
 export function listReplication(
   input: PlacementInput,
-  onlyUnderReplicated = false,
+  onlyLacking = false,
 ): ReplicationListing {
   const pass = openPass(input);
   const items = pass.shards.map((shard) => describeReplicas(pass, shard));
-  const lacking = items.filter((item) => item.under_replicated);
-  return { under_replicated: lacking.length, items: onlyUnderReplicated ? lacking : items };
+  const lacking = items.filter((item) => item.under_replicated || item.awaits_space);
+  const under_replicated = lacking.filter((item) => item.under_replicated).length;
+  return { under_replicated, items: onlyLacking ? lacking : items };
 }
 
 /** What each machine holds, without unfinished copies, and how far balancing has come. */

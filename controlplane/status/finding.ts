@@ -31,6 +31,7 @@ export const SEVERITIES = {
   certificate_expiring: "warning",
   ca_expiring: "warning",
   restore_unfinished: "warning",
+  space_missing: "notice",
   few_machines: "notice",
   few_replicas: "notice",
   broker_last_resort: "notice",

@@ -24,6 +24,11 @@ function named(shards: readonly ReplicationItem[]): string {
   return `${shards.length} shard${shards.length === 1 ? "" : "s"} of ${listed(shards.map(nameOf))}`;
 }
 
+function sizeText(bytes: number): string {
+  const mebibytes = Math.ceil(bytes / 2 ** 20);
+  return mebibytes < 1024 ? `${mebibytes} MiB` : `${Math.ceil(mebibytes / 1024)} GiB`;
+}
+
 /** Findings about the shards of the replication listing. */
 export function* shardFindings(
   input: PlacementInput,
@@ -71,9 +76,18 @@ export function* shardFindings(
   yield* about(served.filter(isShort), (names) => ({
     code: "replicas_missing",
     problem: `shards with too few replicas: ${names}`,
-    advice: served.some(({ awaits_space }) => awaits_space)
+    advice: served.some((shard) => isShort(shard) && shard.awaits_space)
       ? "no other disk has space, so start the missing brokers or add a machine; to list the shards"
       : "start the missing brokers, or wait for the rebuild on others; to list the shards",
+    command: LACKING,
+  }));
+  const heldBack = served.filter(({ awaits_space }) => awaits_space);
+  const awaitedBytes = heldBack.reduce((sum, { awaited_bytes = 0 }) => sum + awaited_bytes, 0);
+  yield* about(heldBack, (names) => ({
+    code: "space_missing",
+    problem: `drains or repairs wait for ${sizeText(awaitedBytes)} of disk space: ${names}`,
+    advice: "add a machine, enlarge a volume or lower retention, and keep any drained broker " +
+      "until then; to list the shards",
     command: LACKING,
   }));
   const isFragile = (shard: ReplicationItem) =>

@@ -190,7 +190,11 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   listing({
     name: "placement replication",
     summary: "show the actual and desired number of replicas of each shard",
-    flags: { lacking: { summary: "only shards with a replica that is missing or not in sync" } },
+    flags: {
+      lacking: {
+        summary: "only shards with a replica that is missing, not in sync or waiting for space",
+      },
+    },
     examples: ["placement replication --lacking"],
     items: "shards",
     list: async (admin, { flags }) =>
@@ -203,8 +207,10 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
       HALTED: ({ halted }) => halted?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
       "NOT IN SYNC": ({ outOfSync }) =>
         outOfSync?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
-      "WAITS FOR": ({ remedy, awaitsFeature }) =>
-        remedy === undefined ? awaitsFeature : `an operator: ${remedy}`,
+      "WAITS FOR": ({ remedy, awaitsFeature, awaitsSpace }) => {
+        if (remedy !== undefined) return `an operator: ${remedy}`;
+        return awaitsSpace ? "disk space" : awaitsFeature;
+      },
     },
   }),
   doing({

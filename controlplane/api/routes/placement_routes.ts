@@ -66,6 +66,7 @@ const ReplicasBody = ShardKeyBody.extend({
     since_millis: Count,
   })).readonly().optional(),
   awaits_space: z.literal(true).optional(),
+  awaited_bytes: Count.optional(),
   restoring: z.string().optional(),
   awaits_feature: z.string().optional(),
   remedy: z.string().optional(),

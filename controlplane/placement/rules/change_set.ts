@@ -3,7 +3,7 @@
 // before another is removed. Missing replicas are added before any is replaced.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
-import { chooseNext, hasCapacity } from "../choose.ts";
+import { chooseNext, hasCapacity, mayCopyTo } from "../choose.ts";
 import { type Decision, revise, WAITING, waiting, without, type Write } from "../decision.ts";
 import { currentReport, isHalted, mayReceive, members } from "../evidence.ts";
 import type { Broker } from "../fleet.ts";
@@ -70,14 +70,6 @@ function findBetterZone(
   return { newcomer: newcomer.id, replacing, reason: "replace" };
 }
 
-function hasMajority({ fleet }: Pass, shard: Shard, current: ShardAssignment): boolean {
-  const voters = members(current);
-  const usable = voters.filter((id) =>
-    fleet.availability(shard, id) !== "gone" && !isHalted(shard, id)
-  );
-  return 2 * usable.length > voters.length;
-}
-
 function findChange(
   pass: Pass,
   shard: Shard,
@@ -96,9 +88,7 @@ function findChange(
   const sound = free.filter(({ id }) => !isHalted(shard, id));
   const pick = (candidates: readonly Broker[], leaving?: string) =>
     chooseNext(fleet, shard, [leader, ...replicas].filter((id) => id !== leaving), candidates)?.id;
-  // While a majority survives, a missing replica does less harm than a full disk.
-  const mayWait = hasMajority(pass, shard, current);
-  const fits = ({ id }: Broker) => !mayWait || !fleet.loads.wouldFill(shard, id);
+  const fits = ({ id }: Broker) => mayCopyTo(fleet, shard, current, id);
   const fitting = sound.filter(fits);
   const noSpace = fitting.length < sound.length ? waiting(WAITING.noSpace) : null;
   if (isShort) {
@@ -111,11 +101,14 @@ function findChange(
   const leaving = draining ??
     (lost && fleet.availability(shard, lost) === "gone" ? lost : undefined);
   const sibling = leaving && siblingFor(pass, shard, current, leaving);
-  if (sibling) return { newcomer: sibling.id, replacing: leaving, reason: "replace" };
+  if (sibling && fits(sibling)) {
+    return { newcomer: sibling.id, replacing: leaving, reason: "replace" };
+  }
+  let blocked = sibling ? waiting(WAITING.noSpace) : noSpace;
   if (draining !== undefined) {
-    const newcomer = pick(sound, draining);
-    if (newcomer === undefined) return waiting(WAITING.noDestination);
-    return { newcomer, replacing: draining, reason: "replace" };
+    const newcomer = pick(fitting, draining);
+    if (newcomer !== undefined) return { newcomer, replacing: draining, reason: "replace" };
+    blocked ??= waiting(WAITING.noDestination);
   }
   if (lost !== undefined) {
     const newcomer = pick(fitting, lost);
@@ -123,12 +116,18 @@ function findChange(
     // No other broker is available, so rebuild the replica in place if its broker is live.
     const canReturn = fleet.availability(shard, lost) === "live" &&
       canDrop(pass, shard, current, lost);
-    return canReturn ? { newcomer: lost, reason: "restore" } : noSpace;
+    return canReturn ? { newcomer: lost, reason: "restore" } : blocked;
   }
+  if (draining !== undefined) return blocked;
   if (lastResort !== undefined) {
-    const newcomer = siblingFor(pass, shard, current, lastResort)?.id ??
-      pick(sound.filter(({ id }) => fleet.isFavoured(id)), lastResort);
+    const worker = siblingFor(pass, shard, current, lastResort);
+    const better = sound.filter(({ id }) => fleet.isFavoured(id));
+    const newcomer = worker && fits(worker) ? worker.id : pick(better.filter(fits), lastResort);
     if (newcomer !== undefined) return { newcomer, replacing: lastResort, reason: "replace" };
+    // A broker with a full disk is not favoured, but it would be if it had space.
+    const isHeldBack = worker !== undefined ||
+      sound.some((broker) => !fleet.isAvoided(broker.id) && !fits(broker));
+    if (isHeldBack) return findBetterZone(pass, shard, current, sound) ?? waiting(WAITING.noSpace);
   }
   return (isShort ? noSpace : null) ?? findBetterZone(pass, shard, current, sound);
 }
@@ -214,9 +213,9 @@ export function awaitsRepair(pass: Pass, shard: Shard, current: ShardAssignment)
   return findChange(pass, shard, current)?.reason === "restore";
 }
 
-/** Whether the shard lacks a replica for which no disk has space. */
-export function awaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
-  return shard.owner.durable && findChange(pass, shard, current)?.reason === WAITING.noSpace;
+/** Whether the shard needs a new follower for which no disk has space. */
+export function followerAwaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  return findChange(pass, shard, current)?.reason === WAITING.noSpace;
 }
 
 /** Starts copying the shard to a new follower. */

@@ -12,7 +12,7 @@ import {
   mayCopyToLead,
   queueMove,
 } from "./balance.ts";
-import { furthest, hasCapacity } from "../choose.ts";
+import { furthest, hasCapacity, mayCopyTo } from "../choose.ts";
 import { followersUnder } from "./cut_over.ts";
 import { type Decision, revise, WAITING, waiting, type Write } from "../decision.ts";
 import {
@@ -93,7 +93,7 @@ function chooseDestination(
   const fresh = fleet.eligible(shard).filter((broker) =>
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
-    isReached(broker.id) &&
+    isReached(broker.id) && mayCopyTo(fleet, shard, current, broker.id) &&
     // When moving a shard off a draining leader, skip workers on a follower's machine: a machine
     // holds only one replica, so a move there would replace that follower instead of the leader.
     (isBalance
@@ -119,6 +119,20 @@ function chooseDestination(
     )[0]?.id;
 }
 
+/** Whether the shard should leave its leader, but only a disk without space could take it. */
+export function leaderAwaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { fleet, input } = pass;
+  const isForced = mustLeave(pass, shard, current);
+  if (!isForced && !fleet.isLastResort(current.leader)) return false;
+  const isHeldBack = fleet.eligible(shard).some((broker) =>
+    broker.id !== current.leader && !fleet.onMachineOf(broker.id, current.replicas) &&
+    hasCapacity(broker) && (isForced || !fleet.isAvoided(broker.id)) &&
+    !mayCopyTo(fleet, shard, current, broker.id)
+  );
+  return isHeldBack &&
+    chooseDestination(pass, shard, current, currentReport(input, shard), "drain") === undefined;
+}
+
 /** Moves a shard off a leader that is draining, is a last resort or leads more than its share. */
 export function planLeaderMove(
   pass: Pass,
@@ -139,7 +153,11 @@ export function planLeaderMove(
     return mayStay ? null : waiting(WAITING.noReport);
   }
   const destination = chooseDestination(pass, shard, current, report, reason);
-  if (destination === undefined) return mayStay ? null : waiting(WAITING.noDestination);
+  if (destination === undefined) {
+    if (mayStay) return null;
+    const lacksSpace = leaderAwaitsSpace(pass, shard, current);
+    return waiting(lacksSpace ? WAITING.noSpace : WAITING.noDestination);
+  }
   const isMember = current.replicas.includes(destination);
   if (!isMember && !isSettled(shard)) {
     return mayStay ? null : waiting(WAITING.settling);
