@@ -1,7 +1,7 @@
 // The machine health that a broker reports with each heartbeat (spec/controlplane.md §7.8). A
 // change that affects placement is sent at once.
 
-import type { ReserveStatus } from "@felix/storage";
+import type { FsyncMode, ReserveStatus } from "@felix/storage";
 import type { CompactStream } from "../catalog/compact_streams.ts";
 import type { ClusterClock } from "./cluster_clock.ts";
 import type { SlowDisk, SlowLink, Syncs } from "./slowness.ts";
@@ -26,6 +26,7 @@ export interface HealthSources {
   readonly compactStreams?: () => readonly CompactStream[];
   readonly jobMemory?: Budget | undefined;
   readonly keyMemory?: Budget;
+  readonly fsyncMode?: FsyncMode;
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
   readonly slowLinks?: () => readonly SlowLink[];
@@ -56,6 +57,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     ...(compact_streams.length > 0 ? { compact_streams } : {}),
     ...job_memory && { job_memory },
     ...key_memory && { key_memory },
+    ...(sources.fsyncMode === undefined ? {} : { fsync_mode: sources.fsyncMode }),
     ...(slow_fsync_ms === undefined ? {} : { slow_fsync_ms }),
     ...(slow_links.length > 0 ? { slow_links } : {}),
   };

@@ -15,6 +15,9 @@ export const CLOCK_TOLERANCE_MS = 5000;
 /** Two heartbeats show the same clock if their readings differ by at most this much. */
 const SAME_CLOCK_MS = 1000;
 
+/** A broker takes its disk for hung, and refuses to replicate, if no fsync ends for this long. */
+const HUNG_FSYNC_MS = 5000;
+
 /** The time on which most brokers agree. */
 export interface MajorityClock {
   /** The wall time on which the brokers agree, minus the leader's monotonic time. */
@@ -91,6 +94,15 @@ export class FleetHealth {
       const impairment = impairmentIn(this.#of(node)?.report) ??
         this.#sick.sicknessOf(machineOf(node.node_id), nowMs);
       return impairment === null ? [] : [[node.node_id, impairment] as const];
+    }));
+  }
+
+  /** The brokers that acknowledge a write before its fsync, and whose fsyncs do not hang. */
+  backgroundFsync(nodes: readonly Node[]): Set<string> {
+    return new Set(nodes.flatMap((node) => {
+      const { fsync_mode, slow_fsync_ms = 0 } = this.#of(node)?.report ?? {};
+      const isDeferred = fsync_mode === "periodic" || fsync_mode === "none";
+      return isDeferred && slow_fsync_ms < HUNG_FSYNC_MS ? [node.node_id] : [];
     }));
   }
 

@@ -138,6 +138,7 @@ export class ShardPlacement {
       suspects: heard.suspects(nodes, now),
       unreached: heard.unreached(nodes),
       impaired: heard.health.impaired(nodes, now),
+      backgroundFsync: heard.health.backgroundFsync(nodes),
       drained: new Set(nodes.map(({ node_id }) => node_id).filter((id) => isDrained(state, id))),
       disks: heard.health.disks(nodes),
       balancesReplicas: state.features.has(REPLICA_BALANCE_FEATURE) ||

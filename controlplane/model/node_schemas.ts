@@ -61,6 +61,8 @@ const Machine = z.object({
   job_memory: Budget.optional(),
   /** The memory that the keys of durable caches and counters use, and its budget. */
   key_memory: Budget.optional(),
+  /** `none`, `periodic` or `on_commit`; any other mode counts as `on_commit`. */
+  fsync_mode: z.string().max(64).optional(),
   /** The mean duration of recent fsyncs; present only if they are slow. */
   slow_fsync_ms: z.number().min(0).optional(),
   /** The brokers that this broker reaches only with a long delay. */

@@ -95,6 +95,7 @@ export class Fleet {
   /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
   readonly #lastResorts: ReadonlySet<string>;
+  readonly #backgroundFsync: ReadonlySet<string>;
   readonly #bridges: ReadonlySet<string>;
   /** Number of shards each broker will lead, per stream or cache. */
   readonly #ownLeads = new Map<string, Map<string, number>>();
@@ -118,6 +119,7 @@ export class Fleet {
     this.#byId = new Map(all.map((broker) => [broker.id, broker]));
     this.#eligible = all.filter((broker) => broker.availability === "live" && broker.weight > 0);
     this.#lastResorts = lastResorts(input, all);
+    this.#backgroundFsync = input.backgroundFsync ?? new Set();
     this.hasWorkers = new Set(this.#eligible.map(({ machine }) => machine)).size <
       this.#eligible.length;
     this.hasSick = this.#eligible.some(({ id }) => this.isSick(id));
@@ -128,10 +130,12 @@ export class Fleet {
     const places = Math.max(1, this.#eligible.length);
     this.cap = Math.max(1, Math.ceil(replicaSet / places));
     const leaders = this.#eligible.filter(({ id }) => this.isFavoured(id)).length || places;
-    // A sick broker keeps the shards that have no follower, so the others do not share those.
-    const kept = shards.filter(({ assignment }) =>
-      assignment?.replicas.length === 0 && this.isSick(assignment.leader)
-    );
+    // The others do not share the shards that a sick broker keeps.
+    const kept = shards.filter((shard) => {
+      const { assignment } = shard;
+      if (assignment === undefined || !this.isSick(assignment.leader)) return false;
+      return assignment.replicas.length === 0 || this.outrunsSlowDisk(shard);
+    });
     const shared = leaders < places ? shards.length - kept.length : shards.length;
     this.leaderShare = Math.max(1, Math.ceil(shared / leaders));
     for (const assignment of input.assignments) this.#count(undefined, assignment);
@@ -173,6 +177,17 @@ export class Fleet {
   isSick(id: string): boolean {
     const impairment = this.#byId.get(id)?.impairment;
     return impairment === "slow" || impairment === "unsteady";
+  }
+
+  /**
+   * Whether the shard's leader has a slow disk for which the shard's writes do not wait. A handover
+   * would wait for that disk, and so stop a shard that is fast.
+   */
+  outrunsSlowDisk({ assignment, owner }: Shard): boolean {
+    if (assignment === undefined || assignment.replicas.length === 0) return false;
+    const { leader } = assignment;
+    return owner.durable && !owner.isQuorum && this.#backgroundFsync.has(leader) &&
+      this.#byId.get(leader)?.impairment === "slow" && !this.isLastResort(leader);
   }
 
   /** Whether a broker has restarted since its drain, and gets only what no other can take. */

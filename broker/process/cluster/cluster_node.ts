@@ -293,6 +293,7 @@ export class ClusterNode {
       ...machine,
       version: VERSION,
       clock: this.#clock,
+      fsyncMode: this.#settings.fsyncMode,
       slowDisk: new SlowDisk(WATCH_MS),
       slowLinks: () => this.#peers?.slowLinks.list(performance.now()) ?? [],
     };

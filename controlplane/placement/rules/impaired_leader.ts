@@ -20,6 +20,7 @@ export function planImpairedLeader(
   const { fleet, input } = pass;
   const { leader, replicas } = current;
   if (fleet.isFavoured(leader) || input.paused || input.movesLeaders === false) return null;
+  if (fleet.outrunsSlowDisk(shard)) return null;
   const report = currentReport(input, shard);
   const isBetter = (id: string): boolean =>
     fleet.isHealthy(leader) ? fleet.isFavoured(id) : fleet.isHealthy(id);

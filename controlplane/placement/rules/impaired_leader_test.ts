@@ -1,7 +1,7 @@
 // A slow or unsteady broker leads only what no other can, and no data moves because of it.
 
-import { assertEquals } from "@std/assert";
-import { placed, QUORUM, replicasOf } from "../testing/placement_fixture.ts";
+import { assert, assertEquals } from "@std/assert";
+import { placed, QUORUM, replicasOf, streamOf } from "../testing/placement_fixture.ts";
 
 for (const sickness of ["slow", "unsteady"] as const) {
   Deno.test(`${sickness} broker: it hands its leaders over, and no replica moves`, () => {
@@ -34,3 +34,32 @@ for (const sickness of ["slow", "unsteady"] as const) {
     assertEquals(cluster.at("s").leader, "b");
   });
 }
+
+Deno.test("a slow broker that fsyncs in the background hands over only Quorum shards", () => {
+  const cluster = placed(["a", "b", "c"], { ...QUORUM, consistency: "Leader", shards: 6 });
+  cluster.streams.push(streamOf("quorum", { ...QUORUM, shards: 6 }));
+  cluster.settle();
+  const led = (name: string) =>
+    [...cluster.assignments.values()].filter((each) => each.stream === name && each.leader === "a");
+  const before = led("s");
+  assert(before.length > 0 && led("quorum").length > 0);
+  cluster.backgroundFsync.add("a");
+  cluster.impaired.set("a", "slow");
+  cluster.settle();
+  assertEquals([led("s"), led("quorum")], [before, []]);
+  cluster.impaired.set("a", "unsteady");
+  cluster.settle();
+  assertEquals(led("s"), []);
+});
+
+Deno.test("balancing takes no shard from a slow disk for which the shard does not wait", () => {
+  const cluster = placed(["a", "b", "c"], { ...QUORUM, consistency: "Leader", shards: 6 });
+  cluster.report("s");
+  cluster.impaired.set("b", "unsteady").set("c", "unsteady");
+  cluster.settle();
+  cluster.impaired.clear();
+  cluster.backgroundFsync.add("a");
+  cluster.impaired.set("a", "slow");
+  cluster.settle();
+  assertEquals(cluster.leads()["a"], 6);
+});

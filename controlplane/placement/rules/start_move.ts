@@ -146,7 +146,7 @@ export function planLeaderMove(
   const isBalance = reason === "balance";
   const isOverloaded = isOverShare(pass, leader) || leadsTooMuchOf(pass, shard, leader) ||
     leadsTooManyBytes(pass, shard, leader);
-  if (isBalance && !isOverloaded) return null;
+  if (isBalance && (!isOverloaded || fleet.outrunsSlowDisk(shard))) return null;
   // A leader with followers may still be recovering; only its report proves it has the records.
   const report = currentReport(input, shard);
   if (report === undefined && current.replicas.length > 0) {

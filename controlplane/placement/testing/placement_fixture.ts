@@ -61,6 +61,7 @@ export class Cluster {
   caches: Cache[] = [];
   readonly drained = new Set<string>();
   readonly impaired = new Map<string, Impairment>();
+  readonly backgroundFsync = new Set<string>();
   readonly nodes = new Map<string, Node>();
   readonly assignments = new Map<string, ShardAssignment>();
   readonly reports = new Map<string, ReplicaReport>();
@@ -127,6 +128,7 @@ export class Cluster {
       nowMillis: this.nowMillis,
       drained: this.drained,
       impaired: this.impaired,
+      backgroundFsync: this.backgroundFsync,
       suspects: this.suspects,
     };
   }

@@ -105,16 +105,40 @@ function allSlow(brokers: number): Scenario {
   };
 }
 
+function hang({ volume }: SimulatedBroker): () => void {
+  volume.isHung = true;
+  return () => volume.isHung = false;
+}
+
 const flap = ({ process }: SimulatedBroker) => freezeRepeatedly(process, 6000, 12_000);
 
 export const SCENARIOS: Scenarios = {
   "one sick machine: fsyncs take a second": oneSick(3, "disk_slow", slowDisk(1000)),
   "one sick machine: fsyncs take three seconds": oneSick(3, "disk_slow", slowDisk(3000)),
   "one sick machine: a slow disk among five": oneSick(5, "disk_slow", slowDisk(1000)),
-  "one sick machine: fsyncs hang": oneSick(3, "disk_slow", ({ volume }) => {
-    volume.isHung = true;
-    return () => volume.isHung = false;
-  }),
+  "one sick machine: fsyncs hang": oneSick(3, "disk_slow", hang),
+  "one sick machine: periodic fsyncs hang": {
+    ...oneSick(3, "disk_slow", hang),
+    profile: { fsync: "periodic", consistency: "Leader" },
+  },
+  "one sick machine: periodic fsyncs are slow, and Quorum shards leave": {
+    ...oneSick(3, "disk_slow", slowDisk(1500)),
+    profile: { fsync: "periodic" },
+  },
+  "one sick machine: periodic fsyncs are slow, and Leader shards stay": {
+    profile: { fsync: "periodic", consistency: "Leader" },
+    pausesMs: 200_000,
+    async run(cluster) {
+      await using writes = await startWrites(cluster);
+      const before = await generations(cluster);
+      slowDisk(1500)(await cluster.leaderOf("orders"));
+      await sleep(BOUND_MS);
+      assert((await findings(cluster)).includes("disk_slow"));
+      assertEquals(await generations(cluster), before);
+      assertEquals(writes.failed, 0);
+      assertLess(writes.slowestMs, 500);
+    },
+  },
   "one sick machine: it freezes again and again": oneSick(3, "broker_unsteady", flap),
   "one sick machine: a new machine still takes shards that have one replica": {
     profile: { replicas: 1 },
