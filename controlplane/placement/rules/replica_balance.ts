@@ -17,8 +17,8 @@ import { beginSetChange } from "./change_set.ts";
 
 /** Two machines are balanced if their fills differ by at most this part of the greater. */
 const TOLERANCE = 0.15;
-/** Fills that differ by less than this are noise, as retention causes it. */
-const MIN_GAP = 0.01;
+/** Fills that differ by less than this are noise, as retention and passing backlogs cause it. */
+const MIN_GAP = 0.1;
 /** A move may reverse the gap between two machines, if at most half of the gap remains. */
 const MAX_SHIFT = 1.5;
 /** Followers stay if all of them together would close less than this part of the gap. */
@@ -58,30 +58,56 @@ function mayTake(pass: Pass, { shard, current, replacing }: Follower, broker: Br
     mayReceive(pass, shard, current, id) && !isSuspected(input, id, current.leader);
 }
 
-/** The best of the `followers` on `source` to move to `destination`, if any is worth moving. */
-function chooseReplacement(
+/** The bytes that would make the fills of both machines equal. */
+function gapBytes(source: MachineLoad, destination: MachineLoad): number {
+  return (fillOf(source) - fillOf(destination)) /
+    (1 / source.capacityBytes + 1 / destination.capacityBytes);
+}
+
+/** The `followers` on `source` that can move to `destination`, the largest first. */
+function possibleReplacements(
   pass: Pass,
   followers: readonly Follower[],
   source: MachineLoad,
   destination: MachineLoad,
-): Replacement | undefined {
-  const { fleet } = pass;
-  const gapBytes = (fillOf(source) - fillOf(destination)) /
-    (1 / source.capacityBytes + 1 / destination.capacityBytes);
-  const workers = fleet.storing.get(destination)!.toSorted((a, b) => a.roles - b.roles);
-  const possible = followers.flatMap((follower) => {
-    if (bytesOf(follower.shard) > MAX_SHIFT * gapBytes) return [];
+): Replacement[] {
+  const maxBytes = MAX_SHIFT * gapBytes(source, destination);
+  const workers = pass.fleet.storing.get(destination)!.toSorted((a, b) => a.roles - b.roles);
+  return followers.flatMap((follower) => {
+    if (bytesOf(follower.shard) > maxBytes) return [];
     const newcomer = workers.find((worker) => mayTake(pass, follower, worker));
     return newcomer === undefined ? [] : [{ ...follower, newcomer: newcomer.id }];
   }).sort((a, b) => bytesOf(b.shard) - bytesOf(a.shard));
+}
+
+/** The best of the `possible` moves from `source` to `destination`, if any is worth its copy. */
+function chooseReplacement(
+  { fleet }: Pass,
+  possible: readonly Replacement[],
+  source: MachineLoad,
+  destination: MachineLoad,
+): Replacement | undefined {
   const possibleBytes = possible.reduce((sum, { shard }) => sum + bytesOf(shard), 0);
-  if (possibleBytes < MIN_GAIN * gapBytes) return undefined;
+  if (possibleBytes < MIN_GAIN * gapBytes(source, destination)) return undefined;
   // Bytes that take either machine past its share would have to be moved a second time.
   const wantedBytes = Math.min(
     source.bytes - fleet.shareBytes(source),
     fleet.shareBytes(destination) - destination.bytes,
   );
   return possible.find(({ shard }) => bytesOf(shard) <= wantedBytes) ?? possible.at(-1);
+}
+
+/** Sends a follower to the machine that is the emptiest with it, so that it need not move on. */
+function toBestMachine(
+  pass: Pass,
+  follower: Follower,
+  source: MachineLoad,
+  destinations: readonly MachineLoad[],
+): Replacement | undefined {
+  const fillWith = (load: MachineLoad): number =>
+    (load.bytes + bytesOf(follower.shard)) / load.capacityBytes;
+  return destinations.toSorted((a, b) => fillWith(a) - fillWith(b))
+    .flatMap((destination) => possibleReplacements(pass, [follower], source, destination))[0];
 }
 
 /** Whether a move is worth its copy. A small gap counts only if the numbers of replicas agree. */
@@ -114,8 +140,9 @@ export function* nextReplacement(
       return replacing === undefined ? [] : [{ shard, current, replacing }];
     }).filter((follower) => isMovable(pass, follower));
     for (const destination of emptier) {
-      const replacement = chooseReplacement(pass, followers, source, destination);
-      if (replacement !== undefined) return replacement;
+      const possible = possibleReplacements(pass, followers, source, destination);
+      const chosen = chooseReplacement(pass, possible, source, destination);
+      if (chosen !== undefined) return toBestMachine(pass, chosen, source, emptier);
       yield;
     }
   }

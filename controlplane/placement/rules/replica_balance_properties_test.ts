@@ -105,7 +105,10 @@ Deno.test("at rest, no move brings the fullest and the emptiest machine much clo
     const emptiest = ids[0]!;
     const fullest = ids.at(-1)!;
     const gap = fill(fullest) - fill(emptiest);
-    if (gap <= fill(fullest) / 6 || gap < 0.011) return;
+    const density = (id: string, more: number) =>
+      (cluster.roles()[id]! + more) / cluster.disks.get(id)!;
+    const evensCounts = density(emptiest, 0.5) < density(fullest, -0.5);
+    if (gap <= fill(fullest) / 6 || (gap < 0.101 && !evensCounts)) return;
     for (const { stream, leader, replicas } of cluster.assignments.values()) {
       const set = [leader, ...replicas];
       const next = set.map((id) => id === fullest ? emptiest : id);
@@ -120,6 +123,44 @@ Deno.test("at rest, no move brings the fullest and the emptiest machine much clo
   });
   fc.assert(property, RUNS);
 });
+
+/** A handover frees the follower that is the best to move. */
+const AFTER_HANDOVER: Growth = {
+  old: [{ disk: 2000, zone: "y", region: "east" }, { disk: 300, zone: "x", region: "east" }, {
+    disk: 1000,
+    zone: "y",
+    region: "east",
+  }],
+  added: [{ disk: 300, zone: "z", region: "west" }],
+  streams: [
+    { size: 9, replication_factor: 3, isBound: false },
+    { size: 6, replication_factor: 2, isBound: false },
+    { size: 4, replication_factor: 3, isBound: true },
+    { size: 27, replication_factor: 2, isBound: false },
+  ],
+  hasZones: false,
+  maxConcurrentMoves: 3,
+};
+
+/** The emptiest disk is so small that a follower would have to move on from it. */
+const SMALL_DISK: Growth = {
+  old: [{ disk: 1000, zone: "y", region: "east" }, { disk: 1000, zone: "y", region: "east" }, {
+    disk: 300,
+    zone: "y",
+    region: "east",
+  }, { disk: 1000, zone: "z", region: "east" }],
+  added: [{ disk: 300, zone: "z", region: "east" }, { disk: 2000, zone: "y", region: "east" }],
+  streams: [
+    { size: 30, replication_factor: 3, isBound: false },
+    { size: 58, replication_factor: 3, isBound: false },
+    { size: 3, replication_factor: 3, isBound: true },
+    { size: 9, replication_factor: 2, isBound: false },
+    { size: 25, replication_factor: 3, isBound: false },
+    { size: 4, replication_factor: 3, isBound: false },
+  ],
+  hasZones: true,
+  maxConcurrentMoves: 1,
+};
 
 Deno.test("balancing copies at most twice the bytes that its result needs", () => {
   const property = fc.property(growth, (given) => {
@@ -139,7 +180,7 @@ Deno.test("balancing copies at most twice the bytes that its result needs", () =
     // A copy that gives a shard another zone or replica may have to be offset by other shards.
     assert(copied <= 2 * (gained + repaired), `${copied} GiB were copied to shift ${gained}`);
   });
-  fc.assert(property, RUNS);
+  fc.assert(property, { ...RUNS, examples: [[AFTER_HANDOVER], [SMALL_DISK]] });
 });
 
 Deno.test("balancing rests while retention swings the sizes on nearly empty disks", () => {

@@ -49,6 +49,24 @@ Deno.test("balance: no follower moves while balancing is off, or a disk is unkno
   }
 });
 
+Deno.test("balance: backlogs that come and go on nearly empty disks move no replica", () => {
+  const cluster = new SizedCluster();
+  for (const id of "abcde") cluster.addMachine(id, 500);
+  for (let at = 0; at < 12; at++) cluster.addStream(2);
+  const day = () =>
+    ["s10", "s11"].flatMap((name) =>
+      [20, 0.01].map((size) => {
+        cluster.wait(6 * 3_600_000);
+        cluster.sizes.set(name, size);
+        cluster.reportAll();
+        return cluster.settle();
+      })
+    );
+  cluster.settle();
+  day();
+  assertEquals(day(), [0, 0, 0, 0]);
+});
+
 Deno.test("balance: new shards avoid a nearly full disk while others have room", () => {
   const cluster = grown();
   cluster.paused = true;
