@@ -142,26 +142,6 @@ const AFTER_HANDOVER: Growth = {
   maxConcurrentMoves: 3,
 };
 
-/** The emptiest disk is so small that a follower would have to move on from it. */
-const SMALL_DISK: Growth = {
-  old: [{ disk: 1000, zone: "y", region: "east" }, { disk: 1000, zone: "y", region: "east" }, {
-    disk: 300,
-    zone: "y",
-    region: "east",
-  }, { disk: 1000, zone: "z", region: "east" }],
-  added: [{ disk: 300, zone: "z", region: "east" }, { disk: 2000, zone: "y", region: "east" }],
-  streams: [
-    { size: 30, replication_factor: 3, isBound: false },
-    { size: 58, replication_factor: 3, isBound: false },
-    { size: 3, replication_factor: 3, isBound: true },
-    { size: 9, replication_factor: 2, isBound: false },
-    { size: 25, replication_factor: 3, isBound: false },
-    { size: 4, replication_factor: 3, isBound: false },
-  ],
-  hasZones: true,
-  maxConcurrentMoves: 1,
-};
-
 Deno.test("balancing copies at most twice the bytes that its result needs", () => {
   const property = fc.property(growth, (given) => {
     const cluster = grown(given);
@@ -180,7 +160,7 @@ Deno.test("balancing copies at most twice the bytes that its result needs", () =
     // A copy that gives a shard another zone or replica may have to be offset by other shards.
     assert(copied <= 2 * (gained + repaired), `${copied} GiB were copied to shift ${gained}`);
   });
-  fc.assert(property, { ...RUNS, examples: [[AFTER_HANDOVER], [SMALL_DISK]] });
+  fc.assert(property, { ...RUNS, examples: [[AFTER_HANDOVER]] });
 });
 
 Deno.test("balancing rests while retention swings the sizes on nearly empty disks", () => {

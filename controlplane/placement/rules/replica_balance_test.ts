@@ -67,6 +67,12 @@ Deno.test("balance: backlogs that come and go on nearly empty disks move no repl
   assertEquals(day(), [0, 0, 0, 0]);
 });
 
+Deno.test("balance: a follower goes to the disk that is the emptiest with it", () => {
+  const cluster = grown(2);
+  cluster.disks.set("d", 800).set("e", 2000);
+  assertEquals(beginCopy(cluster).joining, "e");
+});
+
 Deno.test("balance: new shards avoid a nearly full disk while others have room", () => {
   const cluster = grown();
   cluster.paused = true;
