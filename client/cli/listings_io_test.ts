@@ -178,3 +178,12 @@ Deno.test("piped `cache watch` output escapes keys but prints values verbatim", 
   const changes = `${SHOWN}\t(deleted)\n${SHOWN}\t${HOSTILE}\n`;
   assertEquals(await printed(watch, "", [], false), changes);
 });
+
+Deno.test("the replication listing shows that a shard waits for disk space", async () => {
+  await using server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen() {} }, () => {
+    return Response.json({ items: [{ ...THING, awaits_space: true }] });
+  });
+  const replication = COMMANDS.find(({ name }) => name === "placement replication")!;
+  const text = await printed(replication, `http://127.0.0.1:${server.addr.port}`, ["lacking"]);
+  assertStringIncludes(text, "disk space");
+});
