@@ -15,13 +15,13 @@ Deno.test("every compared workload refers to an existing benchmark row", () => {
 });
 
 Deno.test("the benchmark chart draws 2x and 0.5x equally long, and omits missing ratios", () => {
-  const comparisons = [2, 0.5, null].map((ratio) => {
-    return { ...PAIRINGS[0]!, tcp: 12_345, quic: 999, theirs: ratio && 12_345 / ratio, ratio };
+  const comparisons = [2000, null].map((theirs) => {
+    return { ...PAIRINGS[0]!, tcp: 4000, quic: 1000, theirs };
   });
   const bars = [...plot(comparisons).matchAll(/M(\d+) \d+H(\d+)/g)];
-  assertEquals(bars.map(([, from, to]) => Number(to) - Number(from)), [80, -80]);
+  assertEquals(bars.map(([, from, to]) => Number(to) - Number(from)), [-80, 80]);
   assertStringIncludes(
     markdownTable(comparisons),
-    "| 999 | 12,300 | NATS, JavaScript client | 24,700 | 0.50 |",
+    "| 1,000 | 4,000 | NATS, JavaScript client | 2,000 | 0.50 | 2.00 |",
   );
 });

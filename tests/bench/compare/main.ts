@@ -52,7 +52,6 @@ async function compareInMemory(stop: AbortSignal): Promise<Comparison[]> {
       tcp: tcp.rate,
       quic: quic.rate,
       theirs: tcp.beside[pairing.peer]?.rate ?? null,
-      ratio: tcp.ratios[pairing.peer]?.rate ?? null,
     });
   }
   return comparisons;
@@ -88,7 +87,6 @@ async function compareDurable(stop: AbortSignal): Promise<Comparison[]> {
       tcp: copies.middle(tcp!, rateOf),
       quic: copies.middle(quic!, rateOf),
       theirs: theirs === undefined ? null : copies.middle(theirs, rateOf),
-      ratio: copies.ratio(tcp!, theirs, rateOf),
     };
   });
 }
