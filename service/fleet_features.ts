@@ -47,7 +47,7 @@ const TABLE = [
   {
     name: "group_journal",
     release: "0.2.0",
-    purpose: "store acks above a gap, and the attempts and due times of jobs",
+    purpose: "store acks that arrive out of order, and the attempts and due times of jobs",
   },
   {
     name: "deno_jobs",
@@ -75,13 +75,13 @@ const TABLE = [
   {
     name: "deno_http_log_ids",
     release: "0.4.0",
-    purpose: "name the log in HTTP event ids and ETags",
+    purpose: "put a log id into HTTP event ids and ETags",
   },
   { name: "deno_shared_fsync", release: "0.4.0", purpose: "use the fsync mode `shared`" },
   {
     name: "deno_job_terms",
     release: "0.5.0",
-    purpose: "expire and restart jobs, and name the log in their ids",
+    purpose: "expire and restart jobs, and put a log id into their ids",
     isRecordForm: true,
   },
   {
@@ -127,7 +127,7 @@ const TABLE = [
   {
     name: "deno_replica_balance",
     release: "0.7.0",
-    purpose: "balance replicas by size, and pin them",
+    purpose: "balance replicas by size, and leave those that an operator has placed",
   },
   {
     name: "deno_0_8",
