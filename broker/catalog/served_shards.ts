@@ -2,9 +2,11 @@
 // replication direct. Which streams and caches exist is decided in `catalog.ts`.
 
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
+import { isUnreadable } from "@felix/storage/internal";
 import type { Cache, CacheRegistry, LedCache, StreamRegistry, StreamShard } from "../core/mod.ts";
 import type { Committer, JournalLeader, JournalLogName } from "../core/mod.ts";
 import { asCommitter, asJournalLeader, asLedCache } from "../core/mod.ts";
+import { checkpointIn, tornBatchStart } from "../core/mod.ts";
 import type { KeptCache, KeptJournal, PromisingCommitter } from "../core/mod.ts";
 import type { KafkaSettings } from "./catalog_file.ts";
 import type { DurableGroups } from "./durable_groups.ts";
@@ -60,16 +62,31 @@ export class ServedShards {
   }
 
   /**
-   * Opens the log of a shard that is about to be served. A producer batch that a crash left
-   * incomplete is truncated, because the producer resends all of it. For a replicated shard, leader
-   * election does this instead.
+   * Opens the log of a shard that is about to be served. A producer's batch, or a batch with one
+   * id, that a crash left incomplete is truncated, because its publisher resends all of it. For a
+   * replicated shard, leader election does this instead.
    */
   async openLog(key: ShardKey, retention?: RetentionPolicy): Promise<SegmentLog | null> {
     const log = await this.#store?.openLog("streams", key, retention) ?? null;
     if (log === null || this.#isReplicated({ kind: "stream", ...key })) return log;
-    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
-    if (torn >= log.generations.commit) await log.truncate(torn);
+    const torn = await tornBatchStart(log, log.generations.commit);
+    if (torn !== null && !await this.#wasServed(key, torn, log.tail)) await log.truncate(torn);
     return log;
+  }
+
+  /**
+   * Whether a broker may have served the incomplete batch in [first, tail), as those before 0.9.0
+   * did. A checkpoint beyond `tail` is from the time when the batch was whole.
+   */
+  async #wasServed(key: ShardKey, first: number, tail: number): Promise<boolean> {
+    if (!this.#store?.has("groups", key)) return false;
+    try {
+      const checkpoint = await checkpointIn(await this.#store.openLog("groups", key));
+      return checkpoint !== null && first < checkpoint.applied && checkpoint.applied <= tail;
+    } catch (error) {
+      if (isUnreadable(error)) return true;
+      throw error;
+    }
   }
 
   /**

@@ -59,6 +59,7 @@ export {
   skipRecords,
 } from "./stream/record_batch.ts";
 export type { RecordBatch } from "./stream/record_batch.ts";
+export { missingAfter, tornBatchStart } from "./stream/torn_batch.ts";
 export { MAX_SHARDS } from "./scope.ts";
 export { noDeliveries, StreamRegistry } from "./stream/stream_registry.ts";
 export type { StreamDefinition } from "./stream/stream_definition.ts";

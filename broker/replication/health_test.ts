@@ -3,11 +3,13 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
-import type { SimulatedDisk } from "@felix/storage";
+import type { NewRecord, SimulatedDisk } from "@felix/storage";
+import { StampKind } from "../core/mod.ts";
 import { SHARD, TestDrivers, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
 import { isElsewhereRefusal } from "./messages.ts";
 import type { ShardLogName } from "./messages.ts";
+import { readWholeBatches } from "./whole_batches.ts";
 
 const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
 const B_LEARNS = { generation: 2, joining: "b", joining_is_learner: true };
@@ -16,6 +18,20 @@ const WHOLE = { names: "kept", data: "kept" } as const;
 const record = (text: string) => [{ payload: new TextEncoder().encode(text) }];
 const filesOf = (disk: SimulatedDisk, pattern: RegExp) =>
   disk.paths().filter((path) => pattern.test(path));
+
+/** The records of a batch with one id, one for each letter, stamped as in spec/jobs.md §2. */
+function batchWithId(word: string): NewRecord[] {
+  const header = new TextEncoder().encode("\0\x0efelix.deno.job");
+  return [...word].map((letter, index) => {
+    const stamp = new Uint8Array(20);
+    stamp[0] = StampKind.published;
+    stamp[7] = word.length - 1 - index;
+    stamp[19] = index;
+    // No publisher, no key, and one header.
+    const extension = Uint8Array.of(0, 0, 0, 0, 0, 1, ...header, 0, 0, 0, stamp.length, ...stamp);
+    return { payload: new TextEncoder().encode(letter), extension };
+  });
+}
 
 /** Returns the concatenated payloads of a broker's log, without generation-start records. */
 async function held({ driver }: TestDriver, name?: ShardLogName): Promise<string> {
@@ -279,6 +295,25 @@ Deno.test("a new leader drops a producer batch that a crash left partly written"
   await brokers.assign(LED_BY_B);
   await pass();
   assertEquals([await held(a), await held(b), await held(c)], ["x", "x", "x"]);
+});
+
+Deno.test("a new leader drops a batch with one id that a crash left partly written", async () => {
+  const { brokers, pass, a, b, c } = await three();
+  const torn = RecordRun.of(batchWithId("pqr").slice(0, 2));
+  for (const { driver } of [a, b, c]) await driver.logOf(SHARD)!.append(torn);
+  await brokers.assign(LED_BY_B);
+  await pass();
+  assertEquals([await held(a), await held(b), await held(c)], ["x", "x", "x"]);
+});
+
+Deno.test("a read for a replica ends only where a batch with one id ends", async () => {
+  const { a } = await three();
+  const log = a.driver.logOf(SHARD)!;
+  const unfinished = batchWithId("fgh").slice(0, 1);
+  await log.append([...batchWithId("abc"), ...batchWithId("de"), ...unfinished]);
+  await log.append([...batchWithId("ijk"), ...batchWithId("l")]);
+  const reads = [1, 2, 4, 6, 10].map((from) => readWholeBatches(log, from, 1, Infinity));
+  assertEquals((await Promise.all(reads)).map(({ next }) => next), [4, 4, 6, 10, 11]);
 });
 
 Deno.test("followers of an idle shard learn the commit offset, which retention needs", async () => {

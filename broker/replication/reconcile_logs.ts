@@ -3,6 +3,7 @@
 // only a majority is sure to include a log with every acknowledged record.
 
 import { StorageError } from "@felix/storage";
+import { tornBatchStart } from "../core/mod.ts";
 import type { ReplicaLog } from "./replica_log.ts";
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
@@ -66,10 +67,10 @@ export async function takeLead(
     if (log.generations.floor < log.base) {
       await log.generations.advance(Math.min(log.base, Math.max(...logs.map((it) => it.commit))));
     }
-    // Truncate a producer's batch that a crash left incomplete: it was never acknowledged, and its
-    // producer resends all of it.
-    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
-    if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
+    // Truncate a batch that a crash left incomplete: it was never acknowledged, and its publisher
+    // resends all of it.
+    const torn = await tornBatchStart(log, Math.max(...logs.map(({ commit }) => commit)));
+    if (torn !== null && isCurrent()) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };
     return { kind: "leads", start: await beginGeneration(replica, self, needsRecord) };
   } catch (error) {

@@ -18,5 +18,6 @@ export type Subject = keyof typeof SUBJECTS;
 export const CRASH_TESTS: readonly string[] = [
   "tests/simulation/storage",
   "tests/simulation/raft/journal_test.ts",
+  "broker/catalog/batches_crash_io_test.ts",
   "broker/core/queue/disk_faults_slow_test.ts",
 ];
