@@ -253,6 +253,17 @@ groups:
           description: >-
             Retry or discard dead jobs, delete cache keys and counters, or give the broker more
             memory (docs/sizing.md#memory).
+      - alert: FelixIdMemoryLow
+        expr: felix_publish_ids_memory_bytes > 0 and felix_jobs_memory_bytes > 0.4 * felix_jobs_memory_limit_bytes
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: The job memory is more than 40 % full. From 50 % on, publishes
+            with new ids have only a small reserve, and are then refused.
+          description: >-
+            If felix_publish_ids_memory_bytes is most of it, shorten dedupeMs. Otherwise retry or
+            discard dead jobs, or give the broker more memory (docs/sizing.md#publish-ids).
       - alert: FelixClockWrong
         expr: felix_clock_offset_seconds != 0
         for: 1m

@@ -30,6 +30,11 @@ export function jobFamilies(groups: DurableGroups | null): Family[] {
       "The budget for the memory of jobs",
       () => groups?.jobs.budgetBytes ?? 0,
     ),
+    gauge(
+      "felix_publish_ids_memory_bytes",
+      "Memory used for the ids of published records, their reserve included",
+      () => groups?.jobs.ids.bytes ?? 0,
+    ),
     byShard(
       "felix_jobs_delayed",
       "Jobs that are not due yet",

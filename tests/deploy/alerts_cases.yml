@@ -223,6 +223,28 @@ tests:
       - eval_time: 12m
         alertname: FelixMemoryLow
         exp_alerts: []
+  - name: ids approach their limit on one broker, and another broker has none
+    interval: 1m
+    input_series:
+      - series: felix_publish_ids_memory_bytes{instance="a"}
+        values: 30x4 45x4
+      - series: felix_jobs_memory_bytes{instance="a"}
+        values: 30x4 45x4
+      - series: felix_jobs_memory_limit_bytes{instance="a"}
+        values: 100x9
+      - series: felix_publish_ids_memory_bytes{instance="b"}
+        values: 0x9
+      - series: felix_jobs_memory_bytes{instance="b"}
+        values: 45x9
+      - series: felix_jobs_memory_limit_bytes{instance="b"}
+        values: 100x9
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: FelixIdMemoryLow
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FelixIdMemoryLow
+        exp_alerts: [{ exp_labels: { severity: warning, instance: a } }]
   - name: the key memory of one broker is nearly full
     interval: 1m
     input_series:

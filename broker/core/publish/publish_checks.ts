@@ -49,8 +49,8 @@ export interface IdPlan {
   readonly duplicates: readonly Duplicate[];
   /** The offset after the newest record that has made one of its ids a duplicate. */
   readonly originalsEnd: number;
-  /** Whether the memory has space for its new ids. */
-  fits(): boolean;
+  /** Why the memory has no space for its new ids; `null` if it has. */
+  refusal(): string | null;
   /** Appends its new records; see `StreamShard.stage`. */
   append(done: AppendDone): Promise<void> | null;
 }
@@ -101,8 +101,8 @@ export class PublishChecks {
       answerWhenCommitted(log, plan.originalsEnd, written, done);
       return null;
     }
-    const refuse = (reason: CheckRefusal["reason"]): null => {
-      answerWhenCommitted(log, tail, { kind: "check_refused", reason, tail }, done);
+    const refuse = (reason: CheckRefusal["reason"], message = ""): null => {
+      answerWhenCommitted(log, tail, { kind: "check_refused", reason, tail, message }, done);
       return null;
     };
     const change = search?.finish();
@@ -110,7 +110,8 @@ export class PublishChecks {
     if (plan === undefined) {
       return shard.stage([batch], (failure) => done(written, failure));
     }
-    if (!plan.fits()) return refuse("id_memory");
+    const refusal = plan.refusal();
+    if (refusal !== null) return refuse("id_memory", refusal);
     return plan.append((failure) => done(written, failure));
   }
 

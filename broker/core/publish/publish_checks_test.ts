@@ -1,7 +1,7 @@
 // Ids and unchanged subjects through crashes, expiry, retention and full memory
 // (spec/semantics.md §5.4, §5.5).
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { floorIn } from "../queue/jobs/retention_floor.ts";
 import { groupTest, type GroupWorld, settled } from "../queue/testing/group_fixture.ts";
 import { add, job, keyed } from "../queue/testing/job_fixture.ts";
@@ -141,9 +141,14 @@ groupTest("ids are refused for memory while jobs still fit", 0, async (world) =>
   Object.assign(world.jobEnvironment, { budgetBytes: 35_000 });
   await publish(world, "z");
   const calls = Array.from({ length: 100 }, (_, at) => publish(world, "a", { id: `${at}` }));
-  assertEquals((await Promise.all(calls)).indexOf("id_memory"), 50);
+  assertEquals((await Promise.all(calls)).indexOf("id_memory"), 51);
+  const { jobEnvironment: memory } = world;
+  assertEquals([memory.usedBytes, memory.ids.reservedBytes], [17_500, 350]);
+  assertStringIncludes(world.warnings[0]!, "this stream's ids");
+  await world.restart();
+  assertEquals([memory.usedBytes, memory.ids.reservedBytes], [17_500, 350]);
   assertEquals(await publish(world, "a", { id: "0" }), "duplicate 1");
-  assertEquals(await add(world, job("", { id: "0" })), [{ offset: 51, isDuplicate: false }]);
+  assertEquals(await add(world, job("", { id: "0" })), [{ offset: 52, isDuplicate: false }]);
 });
 
 groupTest("ids turn no group into a queue", 0, async (world) => {

@@ -44,6 +44,8 @@ export interface CheckRefusal {
   readonly kind: "check_refused";
   /** `interrupted`: the subjects have changed after an earlier attempt stored part of the batch. */
   readonly reason: Change | "interrupted" | "id_memory";
+  /** For `id_memory`, what holds the memory and what to do; otherwise empty. */
+  readonly message: string;
   readonly tail: number;
 }
 

@@ -158,11 +158,11 @@ const MISMATCH_BECAUSE = {
   diverged: "the shard has lost records that were read before the checkpoint",
 } as const;
 
-function checkRefusal({ reason, tail }: CheckRefusal): Refusal {
+function checkRefusal(refusal: CheckRefusal): Refusal {
+  const { reason, tail } = refusal;
   if (reason === "recreated") return RECREATED;
   if (reason === "id_memory") {
-    const message = "too many ids are taken; shorten dedupeMs, or raise FELIX_JOB_MEMORY_BYTES";
-    return { code: "limit_exceeded", retry: "fatal", message, reason };
+    return { code: "limit_exceeded", retry: "fatal", message: refusal.message, reason };
   }
   if (reason === "interrupted") {
     const message = "a crash or failover kept only the first records of this batch, and its " +

@@ -7,6 +7,7 @@
 import { heapBytesOf } from "@felix/storage/internal";
 import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../../stream/event_of.ts";
+import { IdMemory } from "../shared/id_memory.ts";
 import { CHARGES, COVERED_KEY_BYTES, SHARES } from "../shared/job_memory.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { IdArchive } from "./id_archive.ts";
@@ -63,6 +64,7 @@ export class JobLedger {
   readonly locks: KeyLocks = new KeyLocks();
   readonly appender: JobAppender;
   readonly archive: IdArchive;
+  readonly idMemory: IdMemory;
   readonly #on: GroupShard;
   readonly #stored: StoredJobs;
   /** The id, producer and schedule entries that the next checkpoint must write. */
@@ -79,6 +81,9 @@ export class JobLedger {
     this.#stored = on.journal.jobs;
     this.#checkpointedBytes = on.journal.cache.sizes.logBytes;
     this.archive = new IdArchive(on.journal, on.memory);
+    const { tenant, namespace, stream } = on.shard.stream.definition;
+    const identity = JSON.stringify([tenant, namespace, stream]);
+    this.idMemory = new IdMemory(identity, on.environment.jobs, on.memory);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
       // The last argument tells whether the append fired a delayed job (`link > 0`). Otherwise the
@@ -104,7 +109,7 @@ export class JobLedger {
     timers.prune(({ hash, version }) => versions.hasVersion(hash, version));
     this.#on.memory.charge(timers.size * chargeOf());
     this.#timerCount = timers.size;
-    for (const [key, entry] of entries) this.#on.memory.charge(chargeOf(entry, key));
+    for (const [key, entry] of entries) this.#charge(key, entry);
     for (let from = Math.max(this.#applied, log.base); from < log.tail;) {
       const { records, next } = await log.readSome(from, { until: log.tail });
       for (const record of records) {
@@ -256,8 +261,9 @@ export class JobLedger {
     });
   }
 
-  /** Fails pending appends. */
+  /** Fails pending appends, and returns the memory of published ids. */
   close(): void {
+    this.idMemory.close();
     this.appender.close(new StorageError("stale_generation", "the shard is no longer served"));
   }
 
@@ -346,10 +352,16 @@ export class JobLedger {
     if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.entryOf(each));
   }
 
+  #charge(key: string, entry: Entry): void {
+    const account = entry.type === "published" ? this.idMemory : this.#on.memory;
+    account.charge(chargeOf(entry, key));
+  }
+
   #set(key: string, entry: Entry | null, hadTimer: boolean): void {
     const before = this.#stored.entries.get(key);
-    if (hadTimer || before !== undefined) this.#on.memory.charge(-chargeOf(before, key));
-    if (entry !== null) this.#on.memory.charge(chargeOf(entry, key));
+    if (before?.type === "published") this.idMemory.release(chargeOf(before, key));
+    else if (hadTimer || before !== undefined) this.#on.memory.charge(-chargeOf(before, key));
+    if (entry !== null) this.#charge(key, entry);
     // A new job is taking over this id. Archive the old entry, so that clients can still look up
     // the previous job.
     if (before !== undefined && "request" in before && isReused(before, entry)) {

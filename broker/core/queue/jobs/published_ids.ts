@@ -10,18 +10,21 @@ import type { AppendDone } from "../../stream/shard_log.ts";
 import { PREFIX, type PublishedEntry } from "../journal/job_format.ts";
 import { StampKind } from "../journal/job_stamp.ts";
 import type { GroupShard } from "../shared/group_types.ts";
+import type { IdMemory } from "../shared/id_memory.ts";
 import { CHARGES } from "../shared/job_memory.ts";
 import type { JobAppender, StampedJob } from "./job_appender.ts";
 
 export class PublishedIds implements TakenIds {
   readonly #on: GroupShard;
   readonly #appender: JobAppender;
+  readonly #memory: IdMemory;
   /** The ids of the appends that have no outcome yet, by journal key. */
   readonly #pending = new Map<string, PublishedEntry>();
 
-  constructor(on: GroupShard, appender: JobAppender) {
+  constructor(on: GroupShard, appender: JobAppender, memory: IdMemory) {
     this.#on = on;
     this.#appender = appender;
+    this.#memory = memory;
   }
 
   get failure(): CommitFailure | null {
@@ -44,7 +47,8 @@ export class PublishedIds implements TakenIds {
       add: (named, batch) => {
         const key = PREFIX.published + named.names[0];
         const isNew = named.names.length === 1 && !entries.has(key) && !this.#taken(key);
-        if (!isNew || this.failure !== null || !this.#fits(entries.size + 1)) return false;
+        if (!isNew || this.failure !== null) return false;
+        if (this.#refusal(entries.size + 1) !== null) return false;
         this.#extend(records, entries, named, batch);
         return true;
       },
@@ -96,13 +100,13 @@ export class PublishedIds implements TakenIds {
       offset: first?.offset,
       duplicates,
       originalsEnd,
-      fits: () => this.#fits(entries.size),
+      refusal: () => this.#refusal(entries.size),
       append: (done) => this.#append(records, entries, done),
     };
   }
 
-  #fits(newIds: number): boolean {
-    return this.#on.memory.admitsPublishedIds((this.#pending.size + newIds) * CHARGES.entry);
+  #refusal(newIds: number): string | null {
+    return this.#memory.refusal(this.#pending.size + newIds, CHARGES.entry);
   }
 
   #append(

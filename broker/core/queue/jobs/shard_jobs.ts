@@ -99,7 +99,7 @@ export class ShardJobs {
     this.#on = on;
     this.#host = host;
     this.ledger = new JobLedger(on);
-    this.publishedIds = new PublishedIds(on, this.ledger.appender);
+    this.publishedIds = new PublishedIds(on, this.ledger.appender, this.ledger.idMemory);
     this.#storesPublishedIds = on.journal.jobs.hasPublishedIds;
     this.steps = new JobSteps(on, this.locks, host.groupOf);
     this.clock = new JobClock(

@@ -11,6 +11,13 @@ export interface JobCounters {
   refused: number;
 }
 
+/** The memory that the ids of published records take; see `IdMemory`. */
+export interface IdUsage {
+  bytes: number;
+  /** The part of `bytes` that is in the reserve, and so not in the job memory's `usedBytes`. */
+  reservedBytes: number;
+}
+
 /** The job memory budget, counters and schedule evaluator that all shards of a broker share. */
 export interface JobEnvironment {
   /** The broker's memory budget for jobs; `JobMemory` has what is charged to it. */
@@ -22,6 +29,9 @@ export interface JobEnvironment {
   failingBytes: number;
   /** The caches of the shards that read ahead. They take a part of the budget in addition. */
   aheadBytes: number;
+  readonly ids: IdUsage;
+  /** The parts of `ids`, for the streams that have any. */
+  readonly idsByStream: Map<string, IdUsage>;
   readonly counters: JobCounters;
   /**
    * Returns a schedule's first tick after `afterMs`, or `NEVER_MS` if it has none.
@@ -36,5 +46,14 @@ export function jobEnvironment(
   budgetBytes: number = 512 * 1024 * 1024,
 ): JobEnvironment {
   const counters = { added: 0, duplicates: 0, fired: 0, refused: 0 };
-  return { budgetBytes, usedBytes: 0, failingBytes: 0, aheadBytes: 0, counters, nextTick };
+  return {
+    budgetBytes,
+    usedBytes: 0,
+    failingBytes: 0,
+    aheadBytes: 0,
+    ids: { bytes: 0, reservedBytes: 0 },
+    idsByStream: new Map(),
+    counters,
+    nextTick,
+  };
 }

@@ -57,8 +57,6 @@ export const SHARES = {
 const FAILED = { free: 0.2, atMost: 0.5 } as const;
 /** The most of the budget that failing shards take, as a healthy shard counts it. */
 const FAILING_SHARE = 0.85;
-/** Published ids are refused above this part of the whole budget, at which any job still fits. */
-const PUBLISHED_IDS = 0.5;
 /** Above this part of the budget, shards delete what they keep only for inspection. */
 const SCARCE = 0.7;
 /** The part of the budget that one index for inspection may take, and the use that stops it. */
@@ -90,6 +88,11 @@ export class JobMemory {
   get isScarce(): boolean {
     const { budgetBytes, usedBytes } = this.#environment.jobs;
     return usedBytes > SCARCE * budgetBytes;
+  }
+
+  /** How the operator can enlarge the budget. */
+  get advice(): string {
+    return this.#environment.jobs.advice ?? "raise FELIX_JOB_MEMORY_BYTES";
   }
 
   get isFull(): boolean {
@@ -132,14 +135,6 @@ export class JobMemory {
     if (!this.fits(bytes - failed + Math.max(0, counted), share)) this.#refuse();
   }
 
-  /** Whether published ids may take `bytes` more. Warns if not. */
-  admitsPublishedIds(bytes: number): boolean {
-    const { budgetBytes, usedBytes } = this.#environment.jobs;
-    if (usedBytes + bytes <= PUBLISHED_IDS * budgetBytes) return true;
-    this.#warn(`publishes with new ids are refused: shorten their dedupeMs, or ${this.#advice}`);
-    return false;
-  }
-
   /** Throws if failed jobs have filled the memory, since any new job may fail too. */
   admitPlainJobs(): void {
     if (this.#isFailing && this.isFull) this.#refuse();
@@ -147,7 +142,15 @@ export class JobMemory {
 
   /** Reports that a group delivers no new jobs, because too many of its jobs have failed. */
   warnHeldBack(group: string): void {
-    this.#warn(`group ${group} starts no new jobs: ${FAILURES} ${this.#advice}`);
+    this.warn(`group ${group} starts no new jobs: ${FAILURES} ${this.advice}`);
+  }
+
+  /** Warns that the memory is full, unless the shard has just done so. */
+  warn(what: string): void {
+    const { nowMs, warn } = this.#environment;
+    if (nowMs() - this.#warnedMs < WARN_MS) return;
+    this.#warnedMs = nowMs();
+    warn(`${this.#label}: ${what}`);
   }
 
   /** Counts `bytes` against the budget. A negative value releases them. */
@@ -180,10 +183,6 @@ export class JobMemory {
     return budgetBytes - usedBytes + this.#bytes + excess;
   }
 
-  get #advice(): string {
-    return this.#environment.jobs.advice ?? "raise FELIX_JOB_MEMORY_BYTES";
-  }
-
   get #failedBytes(): number {
     const { counts: { letters, retries }, jobs: { steps } } = this.#journal;
     return letters * CHARGES.deadLetter + Math.max(0, retries - steps.jobCount) * CHARGES.retry;
@@ -204,16 +203,9 @@ export class JobMemory {
   #refuse(): never {
     this.#environment.jobs.counters.refused++;
     const message = 5 * this.#failedBytes > this.#bytes
-      ? `${FAILURES} ${this.#advice}`
-      : `too many delayed jobs, ids, steps and schedules; ${this.#advice}`;
-    this.#warn(`new jobs are refused and first steps wait: ${message}`);
+      ? `${FAILURES} ${this.advice}`
+      : `too many delayed jobs, ids, steps and schedules; ${this.advice}`;
+    this.warn(`new jobs are refused and first steps wait: ${message}`);
     throw new GroupRefused("limit_exceeded", "fatal", `${this.#label}: ${message}`, "job_memory");
-  }
-
-  #warn(what: string): void {
-    const { nowMs, warn } = this.#environment;
-    if (nowMs() - this.#warnedMs < WARN_MS) return;
-    this.#warnedMs = nowMs();
-    warn(`${this.#label}: ${what}`);
   }
 }
