@@ -404,8 +404,8 @@ export class Client implements CreatingClient {
     core.hooks.optionNames.check(operation, options, known.CREATE_TOKEN);
     if (this.closed) throw clientClosed(operation);
     if (this.#access === undefined) {
-      const message = "creating a token needs a control plane: " +
-        "connect with credentials, without arguments, or with controlPlane";
+      const message = "creating a token needs a control plane: connect with credentials or with " +
+        "controlPlane. For a standalone broker, use `felix keygen token`";
       throw new InvalidArgumentError({
         message,
         operation,

@@ -255,7 +255,9 @@ export class Creator {
   ): Promise<void> {
     if (this.#access === undefined) {
       const message = `${kind} ${resource} does not exist, and this client knows no control ` +
-        "plane to create it: connect with credentials, without arguments, or with controlPlane";
+        `plane to create it. On a standalone broker, list the ${kind} in the catalog file` +
+        `${kind === "stream" ? " (a queue is a durable stream)" : ""}. ` +
+        "Otherwise connect with credentials or with controlPlane";
       const detail = { reason: "no_control_plane" };
       throw new InvalidArgumentError({ message, operation, resource, detail });
     }

@@ -101,7 +101,7 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
 /** The end of the message for a stream or cache that does not exist. */
 export function howToCreate(kind: string): string {
   return `; create it with \`felix ${kind} create\`, or with { create: true } in the client, ` +
-    "which creates each name only once";
+    "which creates each name only once; on a standalone broker, list it in the catalog file";
 }
 
 /** Whether a job's attempt failed because its claim expired. */

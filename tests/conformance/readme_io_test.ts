@@ -42,19 +42,19 @@ async function code(page: string, language: string, first = ""): Promise<string>
 }
 
 /** Makes `folder` the Deno project of docs/installation.md, and returns a shell in it. */
-async function project(folder: string, broker: DevBroker): Promise<Shell> {
+async function project(folder: string, environment: Record<string, string>): Promise<Shell> {
   const config = await code("docs/installation.md", "json");
   const linked = config.replaceAll(/\.\.\/felix\/?/g, REPOSITORY_ROOT.pathname);
   await Deno.writeTextFile(`${folder}/deno.json`, linked);
   await installFelix(folder);
-  return new Shell(folder, folder, { FELIX_DEV_FILE: `${broker.state}/dev.json` });
+  return new Shell(folder, folder, environment);
 }
 
 Deno.test("the README's tour and the guides work as printed", async (test) => {
   // The launcher serves the admin API, which `create: true` needs.
   await using broker = await DevBroker.start({ durable: true, launcher: true });
   await using folder = await temporaryFolder();
-  const shell = await project(folder.path, broker);
+  const shell = await project(folder.path, { FELIX_DEV_FILE: `${broker.state}/dev.json` });
   const deno = `'${Deno.execPath()}'`;
   const run = async (command: string, file: string, program: string) => {
     await Deno.writeTextFile(`${folder.path}/${file}`, program);
@@ -135,18 +135,30 @@ Deno.test("a broker is set up as docs/standalone.md says", async () => {
     .replaceAll("broker.example.com", "localhost")
     .replaceAll(":5000", `:${port}`)
     .replaceAll("/var/lib/felix", `${path}/data`)
+    .replaceAll("deno run", `'${Deno.execPath()}' run`)
     .replaceAll("deno task broker", "felix broker");
   await Deno.writeTextFile(`${path}/catalog.yml`, /```yaml\n([^]*?)```/.exec(page)![1]!);
-  await installFelix(path);
-  const shell = new Shell(path, path, {
+  const shell = await project(path, {
     FELIX_QUIC_BIND: `127.0.0.1:${port}`,
     FELIX_BROKER_METRICS_BIND: `127.0.0.1:${metrics}`,
   });
-  const [keys, start, publish] = shellBlocks(page).map(({ code }) => code);
+  const [keys, start, publish, tour] = shellBlocks(page).map(({ code }) => code);
   assertStringIncludes(await shell.type(keys!), "client.token");
   const broker = shell.leave(start!, `${path}/log`);
   try {
     assertEquals(await poll(() => shell.type(publish!), { what: "a record", everyMs: 200 }), "0\n");
+    const example = (await blocksOf("README.md", "js"))[0]!;
+    await Deno.writeTextFile(`${path}/tour.mjs`, example);
+    assertEquals(await shell.type(tour!), (await blocksOf("docs/standalone.md", "text"))[0]);
+    for (const options of [", { create: true }", ""]) {
+      const program = `import { connect } from "@felix/client";
+        const client = await connect();
+        const queue = client.queue("unlisted"${options});
+        await queue.add(1).catch((error) => console.log(error.message));
+        await client.close();`;
+      await Deno.writeTextFile(`${path}/tour.mjs`, program);
+      assertMatch(await shell.type(tour!), /standalone broker, list .* in the catalog file/);
+    }
   } finally {
     await stopServers(path, [broker]);
   }
