@@ -132,7 +132,7 @@ export const REQUESTS: RequestTable = {
   },
   "deno.dependency_read": { ...LIST, handle: dependencies.read },
   "deno.dependency_scan": { ...LIST, handle: dependencies.scan },
-  "deno.queue_events": { ...LIST, waits: true, handle: steps.events },
+  "deno.queue_events": { ...INSPECT, bytes: steps.eventsBytes, waits: true, handle: steps.events },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
   "deno.queue_throttle": { ...CONSUME, feature: "deno_job_options", handle: jobs.throttle },

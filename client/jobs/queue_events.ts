@@ -65,7 +65,8 @@ async function read(
   after: string,
   signal: AbortSignal,
 ): Promise<QueueEventPageMessage> {
-  const ask = () => link.ask(shard, "deno.queue_events", { after, wait_ms: WAIT_MS }, { signal });
+  const body = { after, wait_ms: WAIT_MS };
+  const ask = () => link.ask(shard, "deno.queue_events", body, { signal }, signal);
   return await guarded(
     "queue.events",
     { signal },

@@ -89,8 +89,9 @@ Deno.test("return ends the iterators of a client", async (test) => {
   for (const [name, open] of Object.entries(FEEDS)) {
     await test.step(name, async () => {
       await assertEnds(await open(client), () => sleep(200));
-      // Only simulated time can show that the poll of `follow` has ended before its second.
-      await poll(isIdle, IN_MEMORY && name.startsWith("follow") ? { deadlineMs: 500 } : {});
+      // Only simulated time can show that a long poll has ended before its wait is over.
+      const isLongPoll = name.startsWith("follow") || name === "queue events";
+      await poll(isIdle, IN_MEMORY && isLongPoll ? { deadlineMs: 500 } : {});
       await (await open(client))[Symbol.asyncIterator]().return!();
       await poll(isIdle);
     });

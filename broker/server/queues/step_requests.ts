@@ -118,6 +118,14 @@ export async function hold(request: wire.JobHoldMessage, { groups }: JournalCall
   return { type: "deno.job_changed", request_id, found: true };
 }
 
+/**
+ * Bytes charged for a pending page of events: 1,024 events with the longest ids. One such poll must
+ * not fill its stream's budget, or the broker would not read the half-close that ends the wait.
+ */
+export function eventsBytes(): number {
+  return 512 * 1024;
+}
+
 export async function events(request: wire.QueueEventsMessage, call: JournalCall): Reply {
   const { group: name, after, wait_ms, request_id } = request;
   const { groups, shard, stopWaiting } = call;
