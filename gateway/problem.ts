@@ -47,7 +47,8 @@ const STATUS_OF: Readonly<Record<string, number>> = {
 
 /** Hints appended to an error's message, by error reason or code. */
 const HINTS: Readonly<Record<string, string>> = {
-  not_found: "; create it with `felix stream create` or `felix cache create`, or check permissions",
+  not_found: "; create it with `felix stream create` or `felix cache create`, or in a standalone " +
+    "broker's catalog file, or check permissions",
   definition_refused: "",
   token_expired: ": the token has expired",
 };

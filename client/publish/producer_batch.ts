@@ -45,7 +45,7 @@ export class ProducerBatch implements BudgetWaiter {
     return this.content.budgetBytes;
   }
 
-  /** Whether `next` can be sent in the same frame. A refusal of one must also apply to the other. */
+  /** Whether `next` can share a frame. A refusal of one must also apply to the other. */
   canJoin({ content: next }: ProducerBatch): boolean {
     const { key, shard, blocks } = this.content;
     if (blocks !== null || next.blocks !== null || shard !== next.shard) return false;

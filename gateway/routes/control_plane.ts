@@ -12,7 +12,9 @@ import { query, type Route, route } from "../route.ts";
 /** Rethrows an error; one from the control plane gets the status and code that this API uses. */
 export function explainRefusal(error: unknown): never {
   if (error instanceof InvalidArgumentError && error.detail?.reason === "no_control_plane") {
-    throw new Problem(501, "unsupported", "this broker has no control plane to create that with");
+    const message =
+      "this broker has no control plane to create that with: add it to its catalog file";
+    throw new Problem(501, "unsupported", message);
   }
   if (!(error instanceof AdminError)) throw error;
   if (error.status === 400) throw invalid(error.message);

@@ -2,9 +2,10 @@
 // (spec/storage.md §4.2). They are built in the background, from verified records. One that is
 // missing, stale, damaged or cannot be written skips nothing, and never fails a read.
 
-import type { DiskFile } from "../../disk/disk.ts";
+import type { Disk, DiskFile } from "../../disk/disk.ts";
 import { readAll } from "../../disk/whole_file.ts";
 import { writeAll } from "../../disk/write_all.ts";
+import type { DiskReserve } from "../../disk_reserve.ts";
 import { BLOCK_RECORDS, MAX_INDEXED_BYTES } from "../../format/key_block.ts";
 import { blocksIn, PrefixTable, TableBuilder } from "../../format/prefix_table.ts";
 import { MAX_HEADER_BYTES, MAX_TABLE_BLOCKS } from "../../format/prefix_table.ts";
@@ -14,7 +15,6 @@ import { prefixesPathOf } from "../../recovery/directory_view.ts";
 import { FileWindow } from "../../recovery/file_window.ts";
 import { readRecord } from "../../recovery/segment_scan.ts";
 import { StorageError } from "../../storage_error.ts";
-import type { LogState } from "../log_state.ts";
 import type { Segment } from "../segment.ts";
 import { BlockCache } from "./block_cache.ts";
 import { hasRecord, StoredKey } from "./stored_key.ts";
@@ -22,6 +22,24 @@ import { hasRecord, StoredKey } from "./stored_key.ts";
 /** Size of one disk read, and so of the work between two turns of the event loop. */
 const READ_BYTES = 512 * 1024;
 const CACHE_BYTES = 4 * 1024 * 1024;
+
+/** What the indexes need of a log's state. */
+export interface IndexedLog {
+  readonly closed: boolean;
+  readonly failure: StorageError | null;
+  readonly restructuring: Promise<void> | null;
+  readonly cuts: number;
+  readonly active: Segment;
+  segmentOf(offset: number): Segment;
+  readonly environment: {
+    readonly disk: Disk;
+    readonly reserve?: DiskReserve | undefined;
+    readonly warn?: ((text: string) => void) | undefined;
+    readonly openSegments: {
+      use(path: string, read: (open: { readonly file: DiskFile }) => Promise<void>): Promise<void>;
+    };
+  };
+}
 
 export interface TableLimits {
   /** A sealed segment with fewer blocks gets no table. */
@@ -58,14 +76,14 @@ export class PrefixIndexes {
   };
   readonly #cache = new BlockCache<Tables>(CACHE_BYTES);
   /** The segments that wait for a build, or are in one. */
-  readonly #wanted = new Map<Segment, LogState>();
+  readonly #wanted = new Map<Segment, IndexedLog>();
   /** The segments that could not be read or indexed, and are not tried again. */
   readonly #failed = new WeakSet<Segment>();
-  #running: { readonly state: LogState; readonly ended: Promise<void> } | null = null;
+  #running: { readonly state: IndexedLog; readonly ended: Promise<void> } | null = null;
 
   /** Looks up `hashes` in the table that has `offset`; `null` if there is no usable one. */
   async candidates(
-    state: LogState,
+    state: IndexedLog,
     { segment, file }: { readonly segment: Segment; readonly file: DiskFile },
     offset: number,
     hashes: readonly number[],
@@ -99,7 +117,7 @@ export class PrefixIndexes {
   }
 
   /** Notes that a table would have saved a read some work. Builds one if that is due. */
-  want(state: LogState, segment: Segment): void {
+  want(state: IndexedLog, segment: Segment): void {
     const tables = this.#cache.get(segment, 0);
     if (tables === undefined || !this.#isDue(state, segment, tables)) return;
     this.#wanted.set(segment, state);
@@ -107,11 +125,11 @@ export class PrefixIndexes {
   }
 
   /** Resolves once no build reads the log. A build stops soon after its log was closed. */
-  async released(state: LogState): Promise<void> {
+  async released(state: IndexedLog): Promise<void> {
     while (this.#running?.state === state) await this.#running.ended;
   }
 
-  #isDue(state: LogState, segment: Segment, { all }: Tables): boolean {
+  #isDue(state: IndexedLog, segment: Segment, { all }: Tables): boolean {
     if (this.#failed.has(segment) || !mayIndex(state, segment)) return false;
     const unindexed = segment.next - segment.base - (all.at(-1)?.next ?? 0);
     if (segment !== state.active) return unindexed > 0;
@@ -134,7 +152,7 @@ export class PrefixIndexes {
   }
 
   /** Adds tables while that is due. @throws {StorageError} */
-  async #index(state: LogState, segment: Segment): Promise<void> {
+  async #index(state: IndexedLog, segment: Segment): Promise<void> {
     if (!mayIndex(state, segment)) return;
     const { cuts } = state;
     await state.environment.openSegments.use(segment.path, async ({ file }) => {
@@ -154,7 +172,7 @@ export class PrefixIndexes {
 
   /** The table that follows `previous`; `null` if the log was closed. @throws {StorageError} */
   async #scan(
-    state: LogState,
+    state: IndexedLog,
     segment: Segment,
     file: DiskFile,
     previous: PrefixTable | undefined,
@@ -188,7 +206,7 @@ export class PrefixIndexes {
     );
   }
 
-  async #tablesOf(state: LogState, segment: Segment, file: DiskFile): Promise<Tables> {
+  async #tablesOf(state: IndexedLog, segment: Segment, file: DiskFile): Promise<Tables> {
     const loaded = this.#cache.get(segment, 0)?.all ?? await loadTables(state, segment, file);
     // A build may have stored newer ones meanwhile.
     const known = this.#cache.get(segment, 0);
@@ -205,7 +223,7 @@ export class PrefixIndexes {
 }
 
 /** Whether the segment is still in an open log, on a disk with space for an index. */
-function mayIndex(state: LogState, segment: Segment): boolean {
+function mayIndex(state: IndexedLog, segment: Segment): boolean {
   const isStable = !state.closed && state.failure === null && state.restructuring === null;
   return isStable && state.segmentOf(segment.base) === segment &&
     segment.bytes <= MAX_INDEXED_BYTES && !state.environment.reserve?.status?.isLow;
@@ -216,7 +234,7 @@ function storedBytesOf(tables: readonly PrefixTable[]): number {
 }
 
 /** The stored tables, as far as they follow each other and describe the segment's records. */
-async function loadTables(state: LogState, segment: Segment, file: DiskFile) {
+async function loadTables(state: IndexedLog, segment: Segment, file: DiskFile) {
   const tables: PrefixTable[] = [];
   await withFile(state, segment, async (stored) => {
     const header = new Uint8Array(MAX_HEADER_BYTES);
@@ -234,7 +252,7 @@ async function loadTables(state: LogState, segment: Segment, file: DiskFile) {
 
 /** Resolves to `null` if the segment has no such file, or the disk fails. */
 async function withFile<Result>(
-  { environment: { disk } }: LogState,
+  { environment: { disk } }: IndexedLog,
   segment: Segment,
   use: (file: DiskFile) => Promise<Result>,
 ): Promise<Result | null> {
@@ -253,7 +271,7 @@ async function withFile<Result>(
 }
 
 /** Makes `table` the last one in the file, without an fsync. @throws {StorageError} */
-function store(state: LogState, segment: Segment, table: Uint8Array, position: number): void {
+function store(state: IndexedLog, segment: Segment, table: Uint8Array, position: number): void {
   const { disk } = state.environment;
   const path = prefixesPathOf(segment.path);
   const file = disk.open(path, disk.fileSize(path) === null ? "create" : "write", true);
