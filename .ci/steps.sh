@@ -8,6 +8,8 @@ codec=(tests/conformance/{frames,wire_fuzz,wire_vectors}_test.ts)
 fixed_transport=(tests/conformance/{cipher_suites,development,readme_io,skipped_offsets_io}_test.ts)
 # The files of tests/interop that do not use the published client.
 third_party=(tests/interop/{bullmq,socket_io,{nats_{subjects,writes},redis_cache,schemathesis}_test.ts})
+# The file of tests/deploy that starts an API server.
+kubernetes=tests/deploy/kubernetes_test.ts
 # The folders with steps of their own. `slow` and `clusters` run the rest of the slow tier.
 own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simulation,support})
 # `crashes` runs these with every fault, so `scenarios` need not run their sample.
@@ -42,7 +44,8 @@ step compatibility gate clusters - deno task test --slow tests/compatibility
 step rehearsal gate clusters npm deno task rehearse
 step rehearsal-full full clusters npm deno task rehearse --rest
 step browser full clusters python,chromium,nginx deno task test tests/browser
-step deploy full clusters npm,helm,promtool deno task test tests/deploy
+step deploy full clusters npm,helm,promtool deno task test tests/deploy --ignore="$kubernetes"
+step kubernetes full clusters helm,kubectl,etcd,kube-apiserver deno task test "$kubernetes"
 step locks full clusters go deno task test-locks
 step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres deno task test-kafka
 step openapi full clusters python,go deno task test-openapi

@@ -1,7 +1,9 @@
 # Provides the programs that the steps of `.ci/run` need. `fetch_NAME` installs a program that is
 # missing or too old, and never starts a server.
 
-for folder in helm/bin go/bin actionlint/bin usr/bin usr/sbin; do PATH="$scratch/$folder:$PATH"; done
+for folder in {helm,go,actionlint,etcd,kubectl,kubernetes}/bin usr/bin usr/sbin; do
+  PATH="$scratch/$folder:$PATH"
+done
 
 # The pinned Deno on the PATH: the one that is there, or npm's package of the same version.
 provide_deno() {
@@ -38,6 +40,7 @@ locate_tool() {
     redis-server) at_least 6.2 redis-server --version ;;
     go) at_least 1.21 go version ;;
     helm) at_least 3.0 helm version --short ;;
+    kube-apiserver) command -v kube-controller-manager && command -v kube-apiserver ;;
     javac) at_least 17.0 javac -version ;;
     *) command -v "$1" ;;
   esac
@@ -62,10 +65,13 @@ conda_install() { timeout 300 micromamba create -y -q -p "$scratch/$1" -c conda-
 
 fetch_actionlint() { conda_install actionlint actionlint; }
 fetch_chromium() { apt_install chromium; }
+fetch_etcd() { conda_install etcd etcd; }
 fetch_go() { conda_install go go-nocgo; }
 fetch_helm() { conda_install helm kubernetes-helm; }
 fetch_javac() { apt_install default-jdk-headless; }
 fetch_kcat() { apt_install kcat; }
+fetch_kube-apiserver() { conda_install kubernetes kubernetes-server; }
+fetch_kubectl() { conda_install kubectl kubernetes-client; }
 fetch_mvn() { apt_install maven; }
 fetch_nginx() { apt_unpack nginx; }
 fetch_npm() { echo "Install Node.js 20.16 or later, with npm." && false; }

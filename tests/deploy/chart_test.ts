@@ -71,23 +71,11 @@ testWith("helm", "the chart has three of each server, with settings that they kn
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "false");
 });
 
-testWith("helm", "a new release gets the shared fsync, and an upgrade keeps the mode", async () => {
+testWith("helm", "a new release gets the shared fsync, and an upgrade does not", async () => {
   const modeOf = async (...flags: string[]) =>
     variables(await render(...flags), "felix-broker")["FELIX_DURABLE_FSYNC_MODE"];
   assertEquals([await modeOf(), await modeOf("--is-upgrade")], ["shared", undefined]);
   assertEquals(await modeOf("--set", "broker.env.FELIX_DURABLE_FSYNC_MODE=none"), "none");
-  await using folder = await temporaryFolder();
-  await succeed("cp", ["-r", `${CHART}/.`, folder.path]);
-  const file = `${folder.path}/templates/broker.yaml`;
-  const template = await Deno.readTextFile(file);
-  await Deno.writeTextFile(file, template.replace(/\(lookup .*?\)/, "$$.Values.running"));
-  const env = [{ name: "FELIX_DURABLE_FSYNC_MODE", value: "shared" }];
-  const running = JSON.stringify({ spec: { template: { spec: { containers: [{ env }] } } } });
-  const flags = ["--is-upgrade", "--set-json", `running=${running}`];
-  assertMatch(
-    await succeed("helm", ["template", "felix", folder.path, ...flags]),
-    /MODE.*"shared"/,
-  );
 });
 
 testWith("helm", "a first installation creates the Raft group and enables bootstrap", async () => {
@@ -113,24 +101,6 @@ testWith("helm", "large numbers, false and 0 in a values file arrive as written"
 
 testWith("helm", "values reused from a release without `server` render the same pods", async () => {
   assertEquals(await render("--set", "server=null"), await render());
-});
-
-testWith("helm", "an upgrade that would leave a Service without its TCP ports stops", async () => {
-  await using folder = await temporaryFolder();
-  const chart = `${folder.path}/chart`;
-  await succeed("cp", ["-r", CHART, chart]);
-  const file = `${chart}/templates/_ports.tpl`;
-  const template = await Deno.readTextFile(file);
-  // There is no API server, so a chart value replaces the `lookup` of the running Service.
-  await Deno.writeTextFile(file, template.replace(/\(lookup .*?\)/, "$$.root.Values.running"));
-  const upgrade = (...protocols: string[]): Promise<string> => {
-    const ports = [5000, 5001].flatMap((port) => protocols.map((protocol) => ({ port, protocol })));
-    const running = `running=${JSON.stringify({ spec: { ports } })}`;
-    return succeed("helm", ["template", "felix", chart, "--set-json", running]);
-  };
-  await upgrade("UDP", "TCP");
-  const { message } = await assertRejects(() => upgrade("UDP"), Error);
-  assertMatch(message, /kubectl patch .* felix-broker-2 .*"port":5001,"protocol":"TCP"/);
 });
 
 testWith("helm", "every worker is probed, and a retiring one keeps its ports", async () => {
@@ -241,15 +211,22 @@ testWith("helm", "an upgrade keeps the installed memory limit, or its absence", 
     const resources = { requests: { memory: "2Gi" }, limits: memory && { memory } };
     const set = { spec: { template: { spec: { containers: [{ name: "server", resources }] } } } };
     const text = await succeed("helm", [
-      ...["template", "felix", folder.path, "--is-upgrade", ...flags],
+      ...["template", "felix", folder.path, "--is-upgrade"],
       "--set=server.enabled=true,server.resources.requests.memory=4Gi",
       `--set-json=installed=${JSON.stringify(set)}`,
+      ...flags,
     ]);
-    return /limits:\s+memory: (\w+)/.exec(text)?.[1];
+    return /limits:\s+memory: "?(\w+)/.exec(text)?.[1];
   };
   assertEquals(await limitAfter(undefined), undefined);
   assertEquals(await limitAfter("2Gi"), "4Gi");
-  assertEquals(await limitAfter("6Gi"), "6Gi");
+  for (const enough of ["6Gi", "4097Mi", "4295M", "5e9", "1Ti"]) {
+    assertEquals(await limitAfter(enough), enough);
+  }
+  for (const tooLow of ["3Gi", "4095Mi", "4G", "4e9", "4294967295", "3221225472500m"]) {
+    assertEquals(await limitAfter(tooLow), "4Gi", tooLow);
+  }
+  assertEquals(await limitAfter("3Gi", "--set=server.resources.requests.memory=2.5Gi"), "3Gi");
   assertEquals(await limitAfter(undefined, "--set=limitMemory=true"), "4Gi");
   assertEquals(await limitAfter("2Gi", "--set=limitMemory=false"), undefined);
   assertEquals(await limitAfter("6Gi", "--set=server.resources.limits.memory=5Gi"), "5Gi");

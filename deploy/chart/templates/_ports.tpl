@@ -1,31 +1,110 @@
 {{/*
-A client-side upgrade merges a Service's ports by number, so it cannot add TCP 5000 beside UDP 5000,
-and does not report that. This refuses the upgrade until the running Service has both.
+A client-side upgrade merges lists of ports by number, and so confuses TCP 5000 with UDP 5000. It
+adds only one of such a pair, without an error. When a long list changes, it may also fail with
+"Duplicate value". It leaves a list alone that is already right, so in both cases this refuses the
+upgrade and prints the commands that set the lists. A server-side upgrade needs none of them.
+
+Takes the dict of a server, with the names of its pods' own `services` and their `servicePorts`.
 */}}
 {{- define "felix.checkPorts" -}}
-{{- $commands := list }}
-{{- range $name := .services }}
-{{- $running := (lookup "v1" "Service" $.root.Release.Namespace $name).spec }}
-{{- if $running }}
-{{- $present := list }}
-{{- range $running.ports }}
-{{- $present = append $present (printf "%v/%s" .port .protocol) }}
+{{- $release := .root.Release }}
+{{- $name := printf "%s-%s" $release.Name .kind }}
+{{- $patches := dict }}
+{{- $lacksPort := false }}
+{{- $isServerSide := false }}
+
+{{- range $service := prepend .services $name }}
+{{- with lookup "v1" "Service" $release.Namespace $service }}
+{{- range .metadata.managedFields }}
+{{- if and (eq .manager "helm") (eq .operation "Apply") }}{{ $isServerSide = true }}{{ end }}
 {{- end }}
-{{- $patch := list }}
-{{- range $.ports }}
-{{- if and .protocol (not (has (printf "%v/%s" .port .protocol) $present)) }}
-{{- $patch = append $patch (dict "op" "add" "path" "/spec/ports/-" "value" .) }}
-{{- end }}
-{{- end }}
-{{- if $patch }}
-{{- $target := printf "-n %s service %s" $.root.Release.Namespace $name }}
-{{- $command := printf "kubectl patch %s --type json -p '%s'" $target (toJson $patch) }}
-{{- $commands = append $commands $command }}
-{{- end }}
+{{- $isHeadless := eq $service $name }}
+{{- $wanted := ternary $.ports $.servicePorts $isHeadless }}
+{{- $change := dict "installed" .spec.ports "wanted" $wanted "key" "port" "path" "/spec/ports" }}
+{{- $change = include "felix.portChange" $change | fromJson }}
+{{- if and $change.addsPair (not $isHeadless) }}{{ $lacksPort = true }}{{ end }}
+{{- with $change.patch }}{{ $_ := set $patches (print "service/" $service) (list .) }}{{ end }}
 {{- end }}
 {{- end }}
-{{- if $commands }}
-{{- $advice := "Helm cannot add these ports to the Services. Run this, then upgrade again:" }}
-{{- fail (printf "%s\n\n%s\n" $advice (join "\n" $commands)) }}
+
+{{- $set := (lookup "apps/v1" "StatefulSet" $release.Namespace $name).spec }}
+{{- range $at, $container := ((($set).template).spec).containers }}
+{{- if eq .name $.kind }}
+{{- $path := printf "/spec/template/spec/containers/%d/ports" $at }}
+{{- $change := dict "installed" .ports "wanted" $.ports "key" "containerPort" "path" $path }}
+{{- with (include "felix.portChange" $change | fromJson).patch }}
+{{- $patch := list . }}
+{{- /* Otherwise the pods would restart twice, and the first time without the upgrade check. */}}
+{{- $strategy := $set.updateStrategy | default dict }}
+{{- if and (ne $strategy.type "OnDelete") (not ($strategy.rollingUpdate).partition) }}
+{{- $pause := dict "partition" (include "felix.pausePartition" $ | int) }}
+{{- $path := "/spec/updateStrategy/rollingUpdate" }}
+{{- $patch = append $patch (dict "op" "add" "path" $path "value" $pause) }}
+{{- end }}
+{{- $_ := set $patches (print "statefulset/" $name) $patch }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- if and $patches (not $isServerSide) }}
+{{- if or $lacksPort (include "felix.lastUpgradeFailed" $release) }}
+{{- $lines := list "Helm cannot change these ports. Run this, then repeat the upgrade:" "" }}
+{{- range $target, $patch := $patches }}
+{{- $command := printf "kubectl patch -n %s %s --field-manager helm" $release.Namespace $target }}
+{{- $lines = append $lines (printf "%s --type json -p '%s'" $command (toJson $patch)) }}
+{{- end }}
+{{- fail (printf "%s\n" (join "\n" $lines)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Compares the `installed` ports at `path`, whose numbers are under `key`, with those `wanted`.
+     Returns JSON: the `patch` if they differ, and `addsPair` if that adds to a pair of TCP and UDP.
+     The patch keeps what others have added, and removes only the ports of retired workers. */}}
+{{- define "felix.portChange" -}}
+{{- $change := dict }}
+{{- $ports := list }}
+{{- $others := .installed | default list }}
+{{- range $wanted := .wanted }}
+{{- $protocol := .protocol | default "TCP" }}
+{{- $found := dict }}
+{{- range $others }}
+{{- if and (eq (int (get . $.key)) (int $wanted.port)) (eq .protocol $protocol) }}
+{{- $found = . }}
+{{- end }}
+{{- end }}
+{{- if and .protocol (not $found) }}{{ $_ := set $change "addsPair" true }}{{ end }}
+{{- $others = without $others $found }}
+{{- $new := dict "name" .name $.key .port "protocol" $protocol }}
+{{- $ports = append $ports ($found | default $new) }}
+{{- end }}
+{{- range $others }}
+{{- if not (regexMatch "^(clients|brokers|kafka|probes)(-tcp)?-[0-9]+$" (toString .name)) }}
+{{- $ports = append $ports . }}
+{{- end }}
+{{- end }}
+{{- if ne (toJson $ports) (toJson .installed) }}
+{{- $_ := set $change "patch" (dict "op" "add" "path" .path "value" $ports) }}
+{{- end }}
+{{- toJson $change }}
+{{- end }}
+
+{{/* Takes the release. Not empty if Helm has recorded its previous revision as failed. */}}
+{{- define "felix.lastUpgradeFailed" -}}
+{{- $record := printf "sh.helm.release.v1.%s.v%d" .Name (sub .Revision 1) }}
+{{- $labels := ((lookup "v1" "Secret" .Namespace $record).metadata).labels }}
+{{- if eq (toString ($labels).status) "failed" }}true{{ end }}
+{{- end }}
+
+{{/* The partition with which the printed commands pause a rollout. */}}
+{{- define "felix.pausePartition" }}999999{{ end }}
+
+{{/* Resumes a rollout that those commands have paused, and leaves any other strategy alone. */}}
+{{- define "felix.resumeRollout" -}}
+{{- $name := printf "%s-%s" .root.Release.Name .kind }}
+{{- $set := (lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name).spec }}
+{{- $partition := ((($set).updateStrategy).rollingUpdate).partition }}
+{{- if eq (toString $partition) (include "felix.pausePartition" .) -}}
+updateStrategy: { rollingUpdate: { partition: 0 } }
 {{- end }}
 {{- end }}

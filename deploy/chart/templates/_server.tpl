@@ -79,23 +79,48 @@ annotations:
 {{- end }}
 {{- end }}
 
+{{/* The installed container as JSON, or `{}` if there is none. While the StatefulSet is being
+     replaced, as for larger volumes, only its pods have the container. */}}
+{{- define "felix.installed" -}}
+{{- $name := printf "%s-%s" .root.Release.Name .kind }}
+{{- $set := lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name }}
+{{- $pod := (($set).spec).template }}
+{{- range $at := until (int (index .root.Values .kind).replicas) }}
+{{- if and (not $pod) $.root.Release.IsUpgrade }}
+{{- $pod = lookup "v1" "Pod" $.root.Release.Namespace (printf "%s-%d" $name $at) }}
+{{- end }}
+{{- end }}
+{{- $installed := dict }}
+{{- range (($pod).spec).containers }}
+{{- if eq .name $.kind }}{{ $installed = . }}{{ end }}
+{{- end }}
+{{- toJson $installed }}
+{{- end }}
+
+{{/* Takes a quantity of Kubernetes, such as 1.5Gi, 2G or 1e9, and returns its number of bytes. */}}
+{{- define "felix.bytes" -}}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18
+  "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "Ei" 0x1p60 }}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) }}
+{{- mulf (trimSuffix $unit (toString .)) (get $units $unit) }}
+{{- end }}
+
 {{/* Brokers size their budgets by the memory limit. Its default is the request, because a fixed
      default could lie below a request that the values have raised. Unless the values decide, an
-     upgrade keeps what is installed: no limit, one that follows the request, or another. */}}
+     upgrade keeps what is installed: no limit, one that follows the request, or another. Kubernetes
+     refuses a limit below the request, so that one follows the request too. */}}
 {{- define "felix.resources" -}}
 {{- $resources := deepCopy ((index .root.Values .kind).resources | default dict) }}
 {{- $limit := ($resources.requests).memory }}
 {{- if not (kindIs "invalid" .root.Values.limitMemory) }}
 {{- $limit = and .root.Values.limitMemory $limit }}
 {{- else if .root.Release.IsUpgrade }}
-{{- $name := printf "%s-%s" .root.Release.Name .kind }}
-{{- $set := lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name }}
-{{- $installed := dict }}
-{{- range ((($set.spec).template).spec).containers }}
-{{- if eq .name $.kind }}{{ $installed = .resources | default dict }}{{ end }}
-{{- end }}
-{{- $kept := ($installed.limits).memory | default "" }}
-{{- if ne $kept (($installed.requests).memory | default "none") }}{{ $limit = $kept }}{{ end }}
+{{- $installed := (include "felix.installed" . | fromJson).resources }}
+{{- $kept := (($installed).limits).memory | default "" }}
+{{- $wasRequest := eq $kept ((($installed).requests).memory | default "none") }}
+{{- $keptBytes := include "felix.bytes" $kept | float64 }}
+{{- $isTooLow := and $kept (lt $keptBytes (include "felix.bytes" ($limit | default 0) | float64)) }}
+{{- if not (or $wasRequest $isTooLow) }}{{ $limit = $kept }}{{ end }}
 {{- end }}
 {{- if and $limit (ne .kind "controlplane") }}
 {{- $resources = merge $resources (dict "limits" (dict "memory" $limit)) }}

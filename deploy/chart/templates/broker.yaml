@@ -18,30 +18,30 @@
   "FELIX_INTERNAL_TLS_CA" "/etc/felix/ca.crt" }}
 {{- /* A new release gets the shared fsync, and an existing one keeps its mode. */}}
 {{- if .Release.IsInstall }}{{ $_ := set $env "FELIX_DURABLE_FSYNC_MODE" "shared" }}{{ end }}
-{{- $running := (lookup "apps/v1" "StatefulSet" .Release.Namespace $name).spec }}
-{{- range ((($running).template).spec).containers }}
-{{- range .env }}
+{{- range (include "felix.installed" (dict "root" . "kind" "broker") | fromJson).env }}
 {{- if and (eq .name "FELIX_DURABLE_FSYNC_MODE") (eq (toString .value) "shared") }}
 {{- $_ := set $env .name .value }}
 {{- end }}
 {{- end }}
-{{- end }}
+{{- $probes := dict "name" "probes" "port" 8080 }}
 {{- $ports := list
   (dict "name" "clients" "port" 5000 "protocol" "UDP")
   (dict "name" "clients-tcp" "port" 5000 "protocol" "TCP")
   (dict "name" "brokers" "port" 5001 "protocol" "UDP")
   (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
-  (dict "name" "probes" "port" 8080) }}
+  $probes }}
 {{- if .Values.broker.kafka }}
 {{- $_ := set $env "FELIX_KAFKA_LISTEN" "0.0.0.0:9092" }}
 {{- $ports = append $ports (dict "name" "kafka" "port" 9092) }}
 {{- end }}
 {{- $server := dict "root" . "kind" "broker" "env" $env "ports" $ports }}
-{{- $services := list $name }}
+{{- $servicePorts := without $ports $probes }}
+{{- $services := list }}
 {{- range $at := until (int .Values.broker.replicas) }}
 {{- $services = append $services (printf "%s-%d" $name $at) }}
 {{- end }}
-{{- include "felix.checkPorts" (dict "root" . "services" $services "ports" $ports) }}
+{{- $own := dict "services" $services "servicePorts" $servicePorts }}
+{{- include "felix.checkPorts" (merge $own $server) }}
 {{ include "felix.surroundings" $server }}
 {{- range $at := until (int .Values.broker.replicas) }}
 ---
@@ -54,14 +54,7 @@ metadata:
 spec:
   publishNotReadyAddresses: true
   selector: { statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $at }} }
-  ports:
-    - { name: clients, port: 5000, protocol: UDP }
-    - { name: clients-tcp, port: 5000, protocol: TCP }
-    - { name: brokers, port: 5001, protocol: UDP }
-    - { name: brokers-tcp, port: 5001, protocol: TCP }
-    {{- if $.Values.broker.kafka }}
-    - { name: kafka, port: 9092 }
-    {{- end }}
+  ports: {{- $servicePorts | toYaml | nindent 4 }}
 {{- end }}
 ---
 apiVersion: apps/v1
@@ -73,6 +66,7 @@ spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.broker.replicas }}
   podManagementPolicy: Parallel
+  {{- include "felix.resumeRollout" $server | nindent 2 }}
   selector:
     matchLabels: {{- include "felix.labels" $server | nindent 6 }}
   template:

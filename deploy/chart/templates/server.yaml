@@ -29,7 +29,6 @@
 {{- range $at := until (int .Values.server.replicas) }}
 {{- $services = append $services (printf "%s-node-%d" $.Release.Name (add1 $at)) }}
 {{- end }}
-{{- include "felix.checkPorts" (dict "root" . "services" $services "ports" $ports) }}
 {{- /* All processes, so that a rollout waits for the Raft member as well as for the replicas. */}}
 {{- $ready := printf `
   const ip = Deno.env.get("POD_IP");
@@ -44,6 +43,8 @@
   "readinessCommand" (list "deno" "eval" $ready) }}
 {{- $files := list
   "cluster.json" "ca.pem" "cert.pem" "key.pem" "peer.token" "broker.credentials.json" }}
+{{- $own := dict "services" $services "servicePorts" $ports }}
+{{- include "felix.checkPorts" (merge $own $server) }}
 {{ include "felix.surroundings" $server }}
 {{- range $at := until (int .Values.server.replicas) }}
 ---
@@ -70,6 +71,7 @@ spec:
   replicas: {{ .Values.server.replicas }}
   # The first start needs every server. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
+  {{- include "felix.resumeRollout" $server | nindent 2 }}
   selector:
     matchLabels: {{- include "felix.labels" $server | nindent 6 }}
   template:
