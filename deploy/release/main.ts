@@ -6,7 +6,7 @@
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { PackagingFailed, run } from "./run.ts";
+import { PackagingFailed, run } from "../npm/run.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** Each needs those before it. */
