@@ -98,9 +98,8 @@ Deno.test("both forms decode to the same message, whose payloads have buffers of
   fc.assert(fc.property(message, (sent) => {
     const decoded = decodeWithRecords(payloadOf(sent));
     assertEquals(decoded, decodeMessage(payloadOf(sent, encodeMessage)));
-    for (
-      const { payload } of "records" in decoded ? decoded.records as { payload: Uint8Array }[] : []
-    ) {
+    assert(decoded.type === "group_records" || decoded.type === "stream_records");
+    for (const { payload } of decoded.records) {
       assertEquals(payload.buffer.byteLength, payload.length);
     }
   }));
