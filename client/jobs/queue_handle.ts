@@ -453,7 +453,24 @@ export class FelixQueue<Data, Result, Input = Data>
     const ready = Promise.resolve(checked).then(() =>
       earlier && guarded(operation, options, Infinity, (guard) => guard.wait(earlier))
     );
-    return turns.run(route, keys, ready, add);
+    const lapse = checked && keys.length > 0 ? this.#lapse(operation, options, checked) : undefined;
+    return turns.run(route, keys, ready, add, lapse);
+  }
+
+  /** Rejects if a validation outlasts its call's timeout or signal, which ends its turn. */
+  async #lapse(operation: string, options: CallOptions, checked: Promise<void>): Promise<void> {
+    const { settings, hooks } = this.#core;
+    const ended = checked.catch(() => {});
+    try {
+      await guarded(operation, options, settings.requestTimeoutMs, (guard) => guard.wait(ended));
+    } catch (error) {
+      if (!options.signal?.aborted) {
+        hooks.optionNames.warnOnce(
+          `a schema outlasted the timeout of ${operation}, so later jobs with its key overtake it`,
+        );
+      }
+      throw error;
+    }
   }
 
   #routed(

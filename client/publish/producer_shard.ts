@@ -25,6 +25,9 @@ import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
 import { shedTrace } from "./publish_frame.ts";
 
+/** Few, because a quota admits a batch whole, and its tenant's other calls then wait. */
+const JOINED_RECORDS = 8;
+
 /** State shared by a producer's shards. */
 export interface ShardHost {
   readonly core: ClientCore;
@@ -70,6 +73,8 @@ export class ProducerShard implements RetryState {
   /** The brokers that have redirected the current attempt. */
   readonly #visited: Broker[] = [];
   #broker: Broker | null = null;
+  /** From an `overloaded` refusal until the backlog has cleared, nothing is joined. */
+  #isThrottled = false;
   #opening = false;
   #stopRetry: (() => void) | undefined;
   #ended = false;
@@ -157,6 +162,7 @@ export class ProducerShard implements RetryState {
     if (refused === undefined) {
       const error = errorFromRefusal(refusal, init);
       for (const { call } of frame) call.attemptFailed(error);
+      this.#isThrottled ||= refusal.code === "overloaded";
       if (shedTrace(batch.content, refusal)) return this.#pump();
       if (refusal.code === "stale_width") {
         // Stop the producer: its sequence numbers are per shard, and the shard count has changed.
@@ -327,7 +333,7 @@ export class ProducerShard implements RetryState {
           continue;
         }
         const frame: ProducerFrame = [next];
-        if (at === MAX_WINDOW - 1) this.#fill(frame, stream.joinedBytes);
+        if (at === MAX_WINDOW - 1 && !this.#isThrottled) this.#fill(frame, stream.joinedBytes);
         this.#number(frame);
         this.#numbered.push(frame);
       }
@@ -346,9 +352,11 @@ export class ProducerShard implements RetryState {
    */
   #fill(frame: ProducerFrame, maxBytes: number): void {
     let bytes = frame[0].budgetBytes;
+    let records = frame[0].content.payloads.length;
     for (let next = this.#waiting.peek(); next !== undefined; next = this.#waiting.peek()) {
       bytes += next.budgetBytes;
-      if (bytes > maxBytes || !frame[0].canJoin(next)) return;
+      records += next.content.payloads.length;
+      if (bytes > maxBytes || records > JOINED_RECORDS || !frame[0].canJoin(next)) return;
       this.#waiting.shift();
       frame.push(next);
     }
@@ -393,6 +401,7 @@ export class ProducerShard implements RetryState {
 
   #notifyIdle(): void {
     if (this.#numbered.length > 0 || this.#waiting.size > 0) return;
+    this.#isThrottled = false;
     for (const { resolve } of this.#idle.splice(0)) resolve();
   }
 

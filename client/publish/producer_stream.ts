@@ -18,7 +18,7 @@ import { blocksMember } from "./record_blocks.ts";
 
 /** Batches per producer that a shard remembers for deduplication. */
 export const MAX_WINDOW = 64;
-const JOINED_BYTES = 64 * 1024;
+const JOINED_BYTES = 16 * 1024;
 
 /** Callbacks through which a producer's transport stream reports responses and its own end. */
 export interface ProducerStreamUser {

@@ -143,7 +143,7 @@ test("calls that wait for the last of 64 places share it, also when it is resent
   await using producer = await client.stream("orders").producer();
   for (let at = 0; at < 63; at++) world.next.push("hold");
   world.next.push("lose_answer");
-  const batches = Array.from({ length: 200 }, (_, at) => [`${at}a`, `${at}b`]);
+  const batches = Array.from({ length: 67 }, (_, at) => [`${at}a`, `${at}b`]);
   const results = await producer.publishBatches(batches);
   assertEquals(new Set(world.came).size, 64);
   assertEquals(
@@ -154,17 +154,29 @@ test("calls that wait for the last of 64 places share it, also when it is resent
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-test("a call with another key or too many bytes shares no place", async () => {
-  for (const [payload, options] of [["x", { key: "k" }], ["x".repeat(70_000), {}]] as const) {
+test("a call with another key, too many bytes or a ninth record shares no place", async () => {
+  const calls = [[["x"], { key: "k" }], [["x".repeat(17_000)], {}], [["x", "y"], {}]] as const;
+  for (const [payloads, options] of calls) {
     const world = new World();
     await using broker = await world.start();
     await using client = await connectTo(broker);
     await using producer = await client.stream("orders").producer();
     const results = Array.from({ length: 70 }, () => producer.publish("a"));
-    results.push(producer.publish(payload, options));
+    results.push(producer.publishBatch(payloads, options));
     await Promise.all(results);
     assertEquals(world.came.length, 65);
   }
+});
+
+test("a producer that is over its quota joins no further calls", async () => {
+  const world = new World();
+  await using broker = await world.start();
+  await using client = await connectTo(broker);
+  await using producer = await client.stream("orders").producer();
+  world.next.push({ error: "overloaded" });
+  await producer.publishBatches(Array.from({ length: 200 }, () => ["a"]));
+  // Only the first 64th batch has eight records.
+  assertEquals(new Set(world.came).size, 200 - 7);
 });
 
 test("refused calls that shared a place are never written", async () => {

@@ -65,6 +65,11 @@ export class SparseIndex {
     return this.#positions[countUpTo(this.#offsets, offset)];
   }
 
+  /** The offset of the first entry after `offset`, if there is one. */
+  offsetAfter(offset: number): number | undefined {
+    return this.#offsets[countUpTo(this.#offsets, offset)];
+  }
+
   #lastUpTo(values: readonly number[], limit: number): IndexEntry {
     const count = countUpTo(values, limit);
     if (count === 0) return { offset: this.base, position: SEGMENT_HEADER_BYTES };

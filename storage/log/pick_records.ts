@@ -62,7 +62,10 @@ function spansOf(
   for (const offset of offsets) {
     if (offset >= Math.min(segment.next, until)) break;
     const { offset: first, position } = index.find(offset);
-    const end = index.positionAfter(offset) ?? segment.bytes;
+    // Only the last record before the next entry can reach beyond the spacing, however far.
+    const isLast = offset + 1 === (index.offsetAfter(offset) ?? segment.next);
+    const reach = isLast ? Infinity : position + index.spacingBytes;
+    const end = Math.min(index.positionAfter(offset) ?? segment.bytes, reach);
     const last = spans.at(-1);
     const lastEnd = last ? last.position + last.bytes : 0;
     const newBytes = end - Math.max(position, lastEnd);

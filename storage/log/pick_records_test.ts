@@ -41,6 +41,19 @@ Deno.test("picking stops before a damaged record, which a read reports", async (
   await log.close();
 });
 
+Deno.test("picking a small record does not read a large neighbour", async () => {
+  const disk = new SimulatedDisk();
+  const log = await logOf(
+    disk,
+    Array.from({ length: 100 }, (_, at) => at % 10 === 9 ? 20_000 : 100),
+  );
+  let bytes = 0;
+  disk.beforeRead = (_, __, length) => bytes += length;
+  assertEquals((await log.pick([3, 28, 50, 77])).length, 4);
+  assertLess(bytes, 20_000);
+  await log.close();
+});
+
 Deno.test("the size of a large record is known without reading it", async () => {
   const disk = new SimulatedDisk();
   const log = await logOf(disk, [1, 1, 600_000, 1, 5000, 1]);

@@ -208,6 +208,28 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
     assertEquals([calls, await open({}).deadLetters()], [3, []]);
   },
 
+  async "neither a timeout nor a stop is followed by a half"(open, client) {
+    for (const cause of ["timeout", "stop"]) {
+      const group = client.group("events", `${open({}).name}-${cause}`);
+      let calls = 0;
+      await using member = group.consumeBatch(async () => {
+        calls++;
+        if (cause === "timeout") await new Promise(() => {});
+        if (calls === 2) void member.stop();
+        await sleep(1);
+        throw new Error("down");
+      }, {
+        ...QUICK,
+        retry: { baseMs: 0, maxAttempts: 2 },
+        size: COUNT,
+        lingerMs: 3_600_000,
+        ...cause === "timeout" && { timeoutMs: 20 },
+      });
+      await drained(group);
+      assertEquals(calls, 2);
+    }
+  },
+
   async "a typed batch has data, and times out"(open, client) {
     const codec = {
       encode: (value: unknown) => new TextEncoder().encode(`${value}`),

@@ -261,6 +261,25 @@ Deno.test("adds that share a key keep their order, and others do not wait", asyn
   assertEquals(records.map((record) => record.json()), [5, 6, 1, 2, 3, 4]);
 });
 
+Deno.test("a validation that outlasts its timeout or signal holds back no later add", async () => {
+  using warnings = captureWarnings(/outlasted/);
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const queue = client.queue("events", {
+    schema: z.number().refine(async (n) => n > 0 || await promise),
+  });
+  const abort = new AbortController();
+  const slow = queue.add(0, { key: "k", timeoutMs: 2000 });
+  const aborted = assertRejects(() => queue.add(-1, { key: "k", signal: abort.signal }));
+  abort.abort();
+  await queue.add(1, { key: "k" });
+  resolve(true);
+  await Promise.all([slow, aborted]);
+  const { records } = await client.stream("events").read();
+  assertEquals([records.map((record) => record.json()), warnings.texts.length], [[1, 0], 1]);
+});
+
 Deno.test("close waits for the adds that are being validated", async () => {
   await using broker = await DevBroker.start({ durable: true });
   for (const options of [{}, { key: "k" }]) {

@@ -2,6 +2,7 @@
 // (spec/client.md §11.2). Rule: in an ordered group, a batch succeeds or fails whole. In any
 // other group, a failed last attempt is halved, so that a bad record does not kill its batch.
 
+import { TimeoutError } from "../../errors/classes.ts";
 import { isError } from "../../internal/realm.ts";
 import type { HeldClaim } from "../claim_types.ts";
 import { outcomesIn, type Queued, release } from "./batch_gate.ts";
@@ -26,6 +27,7 @@ export interface BatchConsumer {
 interface Called {
   /** Whether the call has failed as a whole, and was not aborted. */
   readonly hasThrown: boolean;
+  readonly hasTimedOut: boolean;
   /** Gives a claim of the call its outcome. */
   readonly settle: (each: Queued) => void;
 }
@@ -37,11 +39,14 @@ export async function runBatch(consumer: BatchConsumer, batch: readonly Queued[]
     (claim.isLast === true || claim.attempts >= consumer.maxAttempts);
   let failures = 0;
   const mayRunAgain = ({ held }: Queued): boolean =>
-    failures < MAX_FAILURES && held.state === "running" && held.interruption === undefined;
+    failures < MAX_FAILURES && held.state === "running" && !held.isStopping &&
+    held.interruption === undefined;
 
   const run = async (part: readonly Queued[]): Promise<void> => {
-    const { hasThrown, settle } = await callHandler(consumer, part);
+    const { hasThrown, hasTimedOut, settle } = await callHandler(consumer, part);
     failures = hasThrown ? failures + 1 : 0;
+    // The handler may still be running, and further calls would pile up beside it.
+    if (hasTimedOut) failures = MAX_FAILURES;
     /** Returns the claims that pass `test`; the others get the outcome of this call. */
     const keep = (claims: readonly Queued[], test: (each: Queued) => boolean): Queued[] => {
       const kept: Queued[] = [];
@@ -80,6 +85,7 @@ async function callHandler(
   };
   const errors = new Map<Queued | undefined, unknown>();
   let hasThrown = false;
+  let hasTimedOut = false;
   try {
     const returned = await handler(records.map(recordOf), context);
     for (const [at, outcome] of outcomesIn(returned, records.length, warn)?.entries() ?? []) {
@@ -89,6 +95,7 @@ async function callHandler(
     }
   } catch (error) {
     hasThrown = true;
+    hasTimedOut = error instanceof TimeoutError;
     for (const each of batch) errors.set(each, error);
   }
   // If one claim was lost, the handler may have stopped before the other records.
@@ -98,7 +105,7 @@ async function callHandler(
     else if (errors.has(each)) each.settle(Promise.reject(errors.get(each)));
     else each.settle(undefined);
   };
-  return { hasThrown: hasThrown && !isAborted, settle };
+  return { hasThrown: hasThrown && !isAborted, hasTimedOut, settle };
 }
 
 /** Leaves out the methods that settle a claim, which would free its lane during the batch. */
