@@ -27,6 +27,8 @@ import { shedTrace } from "./publish_frame.ts";
 
 /** Few, because a quota admits a batch whole, and its tenant's other calls then wait. */
 const JOINED_RECORDS = 8;
+/** A backlog that lasts this long without a refusal is caused by the window, not by a quota. */
+const JOIN_AFTER_MS = 1000;
 
 /** State shared by a producer's shards. */
 export interface ShardHost {
@@ -73,8 +75,8 @@ export class ProducerShard implements RetryState {
   /** The brokers that have redirected the current attempt. */
   readonly #visited: Broker[] = [];
   #broker: Broker | null = null;
-  /** From an `overloaded` refusal until the backlog has cleared, nothing is joined. */
-  #isThrottled = false;
+  /** Since when calls have waited for the window, without an `overloaded` refusal. */
+  #backlogSinceMs: number | null = null;
   #opening = false;
   #stopRetry: (() => void) | undefined;
   #ended = false;
@@ -162,7 +164,7 @@ export class ProducerShard implements RetryState {
     if (refused === undefined) {
       const error = errorFromRefusal(refusal, init);
       for (const { call } of frame) call.attemptFailed(error);
-      this.#isThrottled ||= refusal.code === "overloaded";
+      if (refusal.code === "overloaded") this.#backlogSinceMs = null;
       if (shedTrace(batch.content, refusal)) return this.#pump();
       if (refusal.code === "stale_width") {
         // Stop the producer: its sequence numbers are per shard, and the shard count has changed.
@@ -325,7 +327,10 @@ export class ProducerShard implements RetryState {
       const at = stream.unanswered.length;
       if (at === this.#numbered.length) {
         const next = this.#waiting.shift();
-        if (next === undefined) return;
+        if (next === undefined) {
+          this.#backlogSinceMs = null;
+          return;
+        }
         const tooLarge = stream.overLimit(next);
         if (tooLarge !== null) {
           this.#refuse(next, tooLarge);
@@ -333,7 +338,7 @@ export class ProducerShard implements RetryState {
           continue;
         }
         const frame: ProducerFrame = [next];
-        if (at === MAX_WINDOW - 1 && !this.#isThrottled) this.#fill(frame, stream.joinedBytes);
+        if (at === MAX_WINDOW - 1) this.#fill(frame, stream.joinedBytes);
         this.#number(frame);
         this.#numbered.push(frame);
       }
@@ -351,6 +356,9 @@ export class ProducerShard implements RetryState {
    * round trip, and a backlog of small calls might never clear.
    */
   #fill(frame: ProducerFrame, maxBytes: number): void {
+    const nowMs = monotonicMs();
+    this.#backlogSinceMs ??= nowMs;
+    if (nowMs - this.#backlogSinceMs < JOIN_AFTER_MS) return;
     let bytes = frame[0].budgetBytes;
     let records = frame[0].content.payloads.length;
     for (let next = this.#waiting.peek(); next !== undefined; next = this.#waiting.peek()) {
@@ -401,7 +409,6 @@ export class ProducerShard implements RetryState {
 
   #notifyIdle(): void {
     if (this.#numbered.length > 0 || this.#waiting.size > 0) return;
-    this.#isThrottled = false;
     for (const { resolve } of this.#idle.splice(0)) resolve();
   }
 

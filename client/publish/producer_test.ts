@@ -19,6 +19,7 @@ import {
   ProducerError,
   UnsupportedError,
 } from "../errors/classes.ts";
+import type { IdempotentProducer } from "./producer_types.ts";
 import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
@@ -136,62 +137,70 @@ test("a producer pipelines its batches, up to its window of unacknowledged ones"
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, at) => `${at}`));
 });
 
-test("calls that wait for the last of 64 places share it, also when it is resent", async () => {
+/** Keeps a window of 64 full for `ms`, with the calls of `backlog` behind it. */
+async function behindWindow<Result>(
+  world: World,
+  producer: IdempotentProducer,
+  ms: number,
+  backlog: () => Promise<Result>,
+): Promise<Result> {
+  world.next.unshift(...Array<Interference>(64).fill("hold"));
+  const first = producer.publishBatches(Array.from({ length: 64 }, () => ["first"]));
+  const results = backlog();
+  await until(() => world.held.length === 64);
+  await new Promise((resolve) => setTimeout(resolve, ms));
+  for (const answer of world.held.splice(0)) answer();
+  await first;
+  return await results;
+}
+
+test("calls that wait for a full window share a batch, also when it is resent", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
   await using producer = await client.stream("orders").producer();
-  for (let at = 0; at < 63; at++) world.next.push("hold");
   world.next.push("lose_answer");
-  const batches = Array.from({ length: 67 }, (_, at) => [`${at}a`, `${at}b`]);
-  const results = await producer.publishBatches(batches);
-  assertEquals(new Set(world.came).size, 64);
+  const batches = Array.from({ length: 4 }, (_, at) => [`${at}a`, `${at}b`]);
+  const results = await behindWindow(world, producer, 1000, () => producer.publishBatches(batches));
+  assertEquals(new Set(world.came).size, 65);
   assertEquals(
     results.map(({ offset, count, attempts }) => [offset, count, attempts]),
-    batches.map((_, at) => [BigInt(2 * at), 2, 2]),
+    batches.map((_, at) => [BigInt(64 + 2 * at), 2, 2]),
   );
-  assertEquals(broker.memory.texts("orders"), batches.flat());
+  assertEquals(broker.memory.texts("orders").slice(64), batches.flat());
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-test("a call with another key, too many bytes or a ninth record shares no place", async () => {
-  const calls = [[["x"], { key: "k" }], [["x".repeat(17_000)], {}], [["x", "y"], {}]] as const;
-  for (const [payloads, options] of calls) {
+test("no batch is shared within a second, or with another key, many bytes or records", async () => {
+  const calls = [
+    [500, ["x"], {}],
+    [1000, ["x"], { key: "k" }],
+    [1000, ["x".repeat(17_000)], {}],
+    [1000, Array(8).fill("x"), {}],
+  ] as const;
+  for (const [ms, payloads, options] of calls) {
     const world = new World();
     await using broker = await world.start();
     await using client = await connectTo(broker);
     await using producer = await client.stream("orders").producer();
-    const results = Array.from({ length: 70 }, () => producer.publish("a"));
-    results.push(producer.publishBatch(payloads, options));
-    await Promise.all(results);
-    assertEquals(world.came.length, 65);
+    const two = () =>
+      Promise.all([producer.publish("a"), producer.publishBatch(payloads, options)]);
+    await behindWindow(world, producer, ms, two);
+    assertEquals(world.came.length, 66);
   }
 });
 
-test("a producer that is over its quota joins no further calls", async () => {
+test("refused calls that shared a batch are never written", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
   await using producer = await client.stream("orders").producer();
-  world.next.push({ error: "overloaded" });
-  await producer.publishBatches(Array.from({ length: 200 }, () => ["a"]));
-  // Only the first 64th batch has eight records.
-  assertEquals(new Set(world.came).size, 200 - 7);
-});
-
-test("refused calls that shared a place are never written", async () => {
-  const world = new World();
-  await using broker = await world.start();
-  await using client = await connectTo(broker);
-  await using producer = await client.stream("orders").producer();
-  for (let at = 0; at < 63; at++) world.next.push(null);
   world.next.push({ error: "forbidden" });
-  const calls = Array.from({ length: 70 }, (_, at) => producer.publish(`${at}`));
-  const outcomes = await Promise.allSettled(calls);
-  for (const outcome of outcomes.slice(63)) {
+  const three = () => Promise.allSettled(["a", "b", "c"].map((text) => producer.publish(text)));
+  for (const outcome of await behindWindow(world, producer, 1000, three)) {
     assert(outcome.status === "rejected" && outcome.reason instanceof AuthError);
   }
-  assertEquals((await producer.publish("next")).offset, 63n);
+  assertEquals((await producer.publish("next")).offset, 64n);
   assertEquals([producer.state, client.metrics().publish.inflightBytes], ["ready", 0]);
 });
 
