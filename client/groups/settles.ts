@@ -100,7 +100,8 @@ export class Settles {
       // The failure of an earlier request costs this one no attempt.
       const isOutOfTurn = result instanceof FelixError && result.detail?.reason === "out_of_turn";
       if (isOutOfTurn) call.attempts--;
-      void turn.then(() => this.#toLeader(call, isOutOfTurn ? undefined : { broker, result }));
+      const first = isOutOfTurn ? undefined : { broker, result, hasWaited: true };
+      void turn.then(() => this.#toLeader(call, first));
     };
     try {
       stream.ask(request, call)
@@ -145,7 +146,10 @@ export class Settles {
     if (!(answer instanceof Redirect)) call.succeed(answer);
   }
 
-  #toLeader(call: SettleCall, first?: { broker: Broker; result: unknown }): void {
+  #toLeader(
+    call: SettleCall,
+    first?: { broker: Broker; result: unknown; hasWaited?: boolean },
+  ): void {
     const { operation, resource, request } = call.work;
     const { scope: { route }, shard } = request;
     const ask = async (broker: Broker): Promise<GroupAnswer | Redirect> => {

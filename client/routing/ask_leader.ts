@@ -74,22 +74,23 @@ export async function askLeader<T>(
 
 /**
  * Makes attempts at a shard's leader until `call` settles, which must remove it from `core.calls`.
- * `first` is the result of an attempt that the sender has already made.
+ * `first` is the result of an attempt that the sender has already made. With `hasWaited`, it has
+ * waited for earlier calls since, which have already backed off and looked for the leader.
  */
 export function sendToLeader<T>(
   context: LeaderContext,
   call: Call<CallWork, T>,
   request: LeaderRequest<T>,
-  first?: { readonly broker: Broker; readonly result: unknown },
+  first?: { readonly broker: Broker; readonly result: unknown; readonly hasWaited?: boolean },
 ): void {
   if (call.isDone) return;
   const { core, routes } = context;
   const { route, shard } = request;
-  const failed = (target: Target | null, thrown: unknown): void => {
+  const failed = (target: Target | null, thrown: unknown, hasWaited = false): void => {
     if (call.isDone) return;
     const next = nextAttempt(core, call, target, asFelixError(thrown, call.operation));
     if ("reject" in next) call.fail(next.reject);
-    else call.later(next.afterMs, () => send(request, ++call.attempts));
+    else call.later(hasWaited ? 0 : next.afterMs, () => send(request, ++call.attempts));
   };
   const send = (to: LeaderRequest<T>, attempts: number): void => {
     // After a blocked event loop, a retry may run before the sweep that would have ended it.
@@ -102,6 +103,7 @@ export function sendToLeader<T>(
   core.calls.add(call);
   if (first === undefined) return send(request, ++call.attempts);
   const { broker, result } = first;
+  if (first.hasWaited && result instanceof ConnectionError) return failed(null, result, true);
   const ledShard = routes.ownerOf(route, shard) === broker ? shard : null;
   const target = { routes, route, ledShard, leader: broker.address.text };
   if (!(result instanceof Redirect)) return failed(target, result);

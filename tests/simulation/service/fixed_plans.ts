@@ -61,6 +61,19 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
       disturbance: "drain",
     },
   },
+  "recovery: distant adds that a crash has lost together back off only once": {
+    plan: {
+      ...USUAL,
+      kinds: ["read", "add"],
+      rate: 20,
+      keys: 50,
+      roundTripMs: 150,
+      disturbance: "crash",
+    },
+  },
+  "rest: a machine that returns from a drain comes to rest": {
+    plan: { ...USUAL, kinds: ["read"], rate: 20, disturbance: "drain", rest: "none" },
+  },
   "order: publishes keep their order in a move": {
     plan: { ...USUAL, rate: 400 },
   },

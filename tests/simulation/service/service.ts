@@ -96,7 +96,11 @@ async function serve(cluster: SimulatedCluster, plan: Plan): Promise<string[]> {
     } ms`;
   }));
 
-  const moves = plan.rest === "off" ? null : await unrest(cluster, plan.rest);
+  if (plan.rest === "off") return findings;
+  if (plan.disturbance === "drain") {
+    await cluster.plane.ask("PATCH", `/v1/nodes/${leader.id}`, { lifecycle: "live" });
+  }
+  const moves = await unrest(cluster, plan.rest);
   return moves === null ? findings : [...findings, `rest: ${moves}`];
 }
 
