@@ -78,7 +78,6 @@ export class FleetHealth {
       const lost = heard.flatMap(({ node_id }) => lostPeers.get(node_id) ?? []);
       reports.set(machine, {
         isHeard: heard.length > 0,
-        starts: workers.reduce((sum, { status }) => sum + status.incarnation, 0),
         slowFsyncMs: Math.max(
           0,
           ...heard.map((node) => this.#of(node)?.report?.slow_fsync_ms ?? 0),

@@ -13,12 +13,7 @@ const RELIEVED_FOR_MS = 10_000;
 const BEYOND_LOAD = 3;
 /** How long a machine stays sick after its disk was last slow, and for each repeated failure. */
 const RECOVERY_MS = 60_000;
-/**
- * How long it stays sick instead if its disk became slow again soon after it had recovered, once or
- * more often. Such a disk is probably fast only while it leads nothing.
- */
-const RELAPSE_RECOVERY_MS = { once: 3_600_000, repeatedly: 86_400_000 };
-/** A failure, or a recovery, is forgotten after this long. */
+/** A failure is forgotten after this long. */
 const MEMORY_MS = 600_000;
 /** Suspicions this close to an outage of the whole cluster are a part of that outage. */
 const OUTAGE_MS = 10_000;
@@ -29,8 +24,6 @@ const MIN_WITNESSES = 2;
 export interface MachineReport {
   /** Whether any of them has sent a heartbeat recently. */
   readonly isHeard: boolean;
-  /** The sum of their incarnations, which changes when one of them restarts. */
-  readonly starts: number;
   /** The duration of its fsyncs if they are slow; otherwise 0. */
   readonly slowFsyncMs: number;
   /** The other machines that stopped responding to this one without shutting down. */
@@ -41,9 +34,6 @@ class History {
   /** Since when the disk has been slower than the majority's; `null` if it is not. */
   slowSinceMs: number | null = null;
   slowUntilMs = -Infinity;
-  /** How long the present sickness outlasts the slow fsyncs. */
-  recoveryMs = RECOVERY_MS;
-  starts = 0;
   /** When the disk was last reported slow. */
   slowMs = -Infinity;
   /** The slow fsyncs of each machine when this one became sick. */
@@ -76,10 +66,9 @@ export class SickMachines {
     for (const machine of this.#histories.keys()) {
       if (!reports.has(machine)) this.#histories.delete(machine);
     }
-    for (const [machine, { isHeard, starts, slowFsyncMs }] of reports) {
+    for (const [machine, { isHeard, slowFsyncMs }] of reports) {
       const history = this.#histories.get(machine) ?? new History();
       this.#histories.set(machine, history);
-      if (starts !== history.starts) noteRestart(history, starts, nowMs);
       const standsOut = areMostFast && slowFsyncMs > BEYOND_LOAD * this.#loadFsyncMs;
       if (slowFsyncMs > 0) noteSlowDisk(history, standsOut, slow, nowMs);
       else history.slowSinceMs = null;
@@ -117,9 +106,7 @@ export class SickMachines {
     nowMs: number,
   ): void {
     const { slowUntilMs, slowMs, slowAtOnset } = history;
-    const fastMs = nowMs - slowMs;
-    // A disk that becomes slow long after the handover says nothing about this machine.
-    if (nowMs >= slowUntilMs || fastMs < RELIEVED_FOR_MS || fastMs >= RECOVERY_MS) return;
+    if (nowMs >= slowUntilMs || nowMs - slowMs < RELIEVED_FOR_MS) return;
     const recipients = [...slow].filter(([other]) => !slowAtOnset.has(other));
     if (recipients.length === 0) return;
     history.slowUntilMs = -Infinity;
@@ -140,21 +127,8 @@ function noteSlowDisk(
   if (nowMs >= history.slowUntilMs) {
     if (nowMs - (history.slowSinceMs ?? nowMs) < SLOW_FOR_MS) return;
     history.slowAtOnset = slow;
-    history.recoveryMs = nextRecoveryMs(history, nowMs);
   }
-  history.slowUntilMs = nowMs + history.recoveryMs;
-}
-
-function nextRecoveryMs({ slowUntilMs, recoveryMs }: History, nowMs: number): number {
-  if (nowMs - slowUntilMs >= MEMORY_MS) return RECOVERY_MS;
-  return recoveryMs === RECOVERY_MS ? RELAPSE_RECOVERY_MS.once : RELAPSE_RECOVERY_MS.repeatedly;
-}
-
-/** The operator may have replaced the disk, so a restart ends the long wait after a relapse. */
-function noteRestart(history: History, starts: number, nowMs: number): void {
-  history.starts = starts;
-  history.recoveryMs = RECOVERY_MS;
-  history.slowUntilMs = Math.min(history.slowUntilMs, nowMs + RECOVERY_MS);
+  history.slowUntilMs = nowMs + RECOVERY_MS;
 }
 
 /** A failure lasts until its last witness withdraws, so that a late heartbeat does not split it. */

@@ -8,10 +8,10 @@ function machines(count: number) {
   const sick = new SickMachines();
   const names = [..."abcde"].slice(0, count);
   let nowMs = 0;
-  return (seconds: number, fsyncMs: Record<string, number>, starts = 1): string => {
+  return (seconds: number, fsyncMs: Record<string, number>): string => {
     const reports = new Map(names.map((name) => [
       name,
-      { isHeard: true, starts, slowFsyncMs: fsyncMs[name] ?? 0, suspects: new Set<string>() },
+      { isHeard: true, slowFsyncMs: fsyncMs[name] ?? 0, suspects: new Set<string>() },
     ]));
     for (let second = 0; second < seconds; second++) sick.observe(reports, nowMs += 1000);
     return names.filter((name) => sick.sicknessOf(name, nowMs) === "slow").join("");
@@ -61,34 +61,11 @@ Deno.test("a disk that was slow before the handover is no recipient of load", ()
   assertEquals(after(20, { b: 800, c: 800 }), "bc");
 });
 
-Deno.test("a disk that is slow again after its recovery waits an hour, and then a day", () => {
+Deno.test("disks that were slow repeatedly take the leaders of one that is slow now", () => {
   const after = machines(3);
-  for (const seconds of [60, 3600, 86_400, 86_400]) {
-    after(20, { a: 800 });
-    assertEquals(after(seconds - 1, {}), "a");
-    assertEquals(after(1, {}), "");
+  for (const name of "aabb") {
+    assertEquals(after(40, { [name]: 800 }), name);
+    assertEquals(after(110, {}), "");
   }
-  after(600, {});
-  after(20, { a: 800 });
-  assertEquals(after(60, {}), "");
-});
-
-/** Three machines, of which `a` has had a relapse two minutes ago. */
-function relapsed(): ReturnType<typeof machines> {
-  const after = machines(3);
-  for (let turn = 0; turn < 2; turn++) {
-    after(20, { a: 800 });
-    after(120, {});
-  }
-  return after;
-}
-
-Deno.test("a restart shortens the wait after a relapse to a minute", () => {
-  const after = relapsed();
-  assertEquals(after(60, {}, 2), "a");
-  assertEquals(after(1, {}, 2), "");
-});
-
-Deno.test("a disk that becomes slow long after a handover is not excused as load", () => {
-  assertEquals(relapsed()(20, { b: 800 }), "ab");
+  assertEquals(after(20, { c: 1500 }), "c");
 });

@@ -36,7 +36,6 @@ export const SEVERITIES = {
   few_replicas: "notice",
   broker_last_resort: "notice",
   broker_unsteady: "notice",
-  disk_was_slow: "notice",
   disk_overloaded: "notice",
   move_dropped: "notice",
   disk_mostly_used: "notice",

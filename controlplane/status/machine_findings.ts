@@ -58,10 +58,6 @@ export function* brokerFindings(
     isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;
   const running = nodes.filter(isUp);
   const runningMachines = new Set(running.map(({ node_id }) => machineOf(node_id)));
-  const slow = new Set(
-    running.filter(({ node_id }) => health.get(node_id)?.slow_fsync_ms !== undefined)
-      .map(({ node_id }) => machineOf(node_id)),
-  );
   const reported = new Set<string>();
   // Sort by id, so that a finding shared by a machine's workers is reported for the first one.
   for (const node of nodes.toSorted((a, b) => compareText(a.node_id, b.node_id))) {
@@ -75,8 +71,6 @@ export function* brokerFindings(
       found.push(ofLastResort(node, name));
     }
     if (isUp(node) && impaired?.get(node_id) === "unsteady") found.push(ofUnsteady(name));
-    const isFastAgain = impaired?.get(node_id) === "slow" && !slow.has(machineOf(node_id));
-    if (isUp(node) && isFastAgain) found.push(ofFormerlySlow(name));
     for (const finding of found) {
       const key = `${machineOf(node_id)} ${finding.code}`;
       if (!reported.has(key)) yield { ...finding, node_id, host };
@@ -126,15 +120,6 @@ function ofUnsteady(name: string): Observation {
     code: "broker_unsteady",
     problem: `${name} has stopped responding repeatedly, and leads only what no other broker can`,
     advice: "check its network, memory and log; it gets its leaders back once it has been steady",
-  };
-}
-
-function ofFormerlySlow(name: string): Observation {
-  return {
-    code: "disk_was_slow",
-    problem: `the disk of ${name} was slow, so other brokers are preferred as leaders`,
-    advice: "wait a minute; if it lasts, the disk was slow repeatedly, so raise that volume's " +
-      "I/O limits or replace it, and restart the broker",
   };
 }
 

@@ -152,27 +152,6 @@ export const SCENARIOS: Scenarios = {
       await poll(() => leads(cluster, added), { deadlineMs: 120_000, everyMs: 2000 });
     },
   },
-  "one sick machine: its disk is slow only while it leads": {
-    pausesMs: 600_000,
-    async run(cluster) {
-      await using _writes = await startWrites(cluster);
-      const weak = await cluster.leaderOf("orders");
-      const passSeconds = async (seconds: number): Promise<void> => {
-        for (let second = 0; second < seconds; second++) {
-          weak.volume.slowMs = await leads(cluster, weak) ? 800 : 0;
-          await sleep(1000);
-        }
-      };
-      await passSeconds(200);
-      const settled = await generations(cluster);
-      await passSeconds(150);
-      assertEquals(await generations(cluster), settled);
-      assert((await findings(cluster)).includes("disk_was_slow"));
-      await weak.stop();
-      weak.start();
-      await poll(() => leads(cluster, weak), { deadlineMs: 200_000, everyMs: 2000 });
-    },
-  },
   "no sick machine: a busy shard slows whichever disk leads it": {
     pausesMs: 200_000,
     async run(cluster) {
