@@ -9,6 +9,10 @@ export type Sickness = "slow" | "unsteady";
 const SLOW_FOR_MS = 15_000;
 /** A disk must be fast for this long to count as relieved, and not just restarted. */
 const RELIEVED_FOR_MS = 10_000;
+/** Load follows the leaders at once, so a disk that becomes slow later has a fault of its own. */
+const FOLLOWS_WITHIN_MS = 30_000;
+/** How long slow fsyncs are put down to load. Another handover then tests that again. */
+const LOAD_VERDICT = { firstMs: 300_000, growth: 4, longestMs: 86_400_000 };
 /** Once load has slowed a disk, only a disk that is this many times slower stands out. */
 const BEYOND_LOAD = 3;
 /** How long a machine stays sick after its disk was last slow, and for each repeated failure. */
@@ -36,8 +40,10 @@ class History {
   slowUntilMs = -Infinity;
   /** When the disk was last reported slow. */
   slowMs = -Infinity;
-  /** The slow fsyncs of each machine when this one became sick. */
-  slowAtOnset: ReadonlyMap<string, number> = new Map();
+  /** Since when every report has shown a slow disk; `null` if the last one did not. */
+  reportedSinceMs: number | null = null;
+  /** When the machine last became sick from its disk, and the duration of its fsyncs then. */
+  onset = { atMs: -Infinity, fsyncMs: 0 };
   isSuspected = false;
   /** When each recent failure began. */
   failuresMs: number[] = [];
@@ -50,16 +56,14 @@ export class SickMachines {
   #outageMs = -Infinity;
   /** The duration of the slow fsyncs that followed the leaders to another machine; otherwise 0. */
   #loadFsyncMs = 0;
+  /** When the cause was last found to be load, and how long that verdict holds. */
+  #verdict = { atMs: -Infinity, holdsMs: 0 };
 
   /** Takes the present reports of all machines, by machine id. */
   observe(reports: ReadonlyMap<string, MachineReport>, nowMs: number): void {
     const isMajority = (count: number): boolean => 2 * count > reports.size;
     const heard = [...reports.values()].filter(({ isHeard }) => isHeard);
-    const slow = new Map<string, number>();
-    for (const [machine, { slowFsyncMs }] of reports) {
-      if (slowFsyncMs > 0) slow.set(machine, slowFsyncMs);
-    }
-    const areMostFast = isMajority(heard.length - slow.size);
+    const areMostFast = isMajority(heard.filter(({ slowFsyncMs }) => slowFsyncMs === 0).length);
     const witnesses = heard.filter(({ suspects }) => isMajority(reports.size - suspects.size));
     if (!isMajority(witnesses.length)) this.#outageMs = nowMs;
     const accusers = witnesses.filter(({ suspects }) => suspects.size > 0);
@@ -70,9 +74,9 @@ export class SickMachines {
       const history = this.#histories.get(machine) ?? new History();
       this.#histories.set(machine, history);
       const standsOut = areMostFast && slowFsyncMs > BEYOND_LOAD * this.#loadFsyncMs;
-      if (slowFsyncMs > 0) noteSlowDisk(history, standsOut, slow, nowMs);
-      else history.slowSinceMs = null;
-      if (isHeard) this.#undoIfLoad(machine, history, slow, nowMs);
+      if (slowFsyncMs > 0) noteSlowDisk(history, standsOut, slowFsyncMs, nowMs);
+      else noteFastDisk(history);
+      if (isHeard) this.#undoIfLoad(history, nowMs);
       const votes = accusers.filter(({ suspects }) => suspects.has(machine)).length;
       noteSuspicion(history, votes, nowMs);
       history.failuresMs = history.failuresMs.filter((atMs) =>
@@ -80,7 +84,8 @@ export class SickMachines {
       );
     }
     const isCalm = this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS);
-    if (isCalm) this.#loadFsyncMs = 0;
+    if (isCalm) this.#verdict.holdsMs = 0;
+    if (nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs = 0;
   }
 
   /** Whether fsyncs of this duration come from load, so that moving leaders does not help. */
@@ -99,34 +104,42 @@ export class SickMachines {
   }
 
   /** Ends a machine's sickness if it has become fast without its leaders, and another one slow. */
-  #undoIfLoad(
-    machine: string,
-    history: History,
-    slow: ReadonlyMap<string, number>,
-    nowMs: number,
-  ): void {
-    const { slowUntilMs, slowMs, slowAtOnset } = history;
+  #undoIfLoad(history: History, nowMs: number): void {
+    const { slowUntilMs, slowMs, onset } = history;
     if (nowMs >= slowUntilMs || nowMs - slowMs < RELIEVED_FOR_MS) return;
-    const recipients = [...slow].filter(([other]) => !slowAtOnset.has(other));
-    if (recipients.length === 0) return;
+    const hasFollowed = this.#histories.values().some(({ reportedSinceMs: sinceMs }) =>
+      sinceMs !== null && sinceMs > onset.atMs && sinceMs - onset.atMs <= FOLLOWS_WITHIN_MS
+    );
+    if (!hasFollowed) return;
     history.slowUntilMs = -Infinity;
+    if (this.#loadFsyncMs === 0) {
+      const { firstMs, growth, longestMs } = LOAD_VERDICT;
+      const holdsMs = Math.min(longestMs, Math.max(firstMs, growth * this.#verdict.holdsMs));
+      this.#verdict = { atMs: nowMs, holdsMs };
+    }
     // A recipient that is far slower than this machine was has a fault of its own.
-    this.#loadFsyncMs = Math.max(this.#loadFsyncMs, slowAtOnset.get(machine) ?? 0);
+    this.#loadFsyncMs = Math.max(this.#loadFsyncMs, onset.fsyncMs);
   }
+}
+
+function noteFastDisk(history: History): void {
+  history.slowSinceMs = null;
+  history.reportedSinceMs = null;
 }
 
 /** A sick machine stays sick while its disk is slow, however slow the others become. */
 function noteSlowDisk(
   history: History,
   standsOut: boolean,
-  slow: ReadonlyMap<string, number>,
+  fsyncMs: number,
   nowMs: number,
 ): void {
   history.slowMs = nowMs;
+  history.reportedSinceMs ??= nowMs;
   history.slowSinceMs = standsOut ? history.slowSinceMs ?? nowMs : null;
   if (nowMs >= history.slowUntilMs) {
     if (nowMs - (history.slowSinceMs ?? nowMs) < SLOW_FOR_MS) return;
-    history.slowAtOnset = slow;
+    history.onset = { atMs: nowMs, fsyncMs };
   }
   history.slowUntilMs = nowMs + RECOVERY_MS;
 }

@@ -18,13 +18,13 @@ function machines(count: number) {
   };
 }
 
-Deno.test("slowness that follows the leaders is undone, and left alone while it lasts", () => {
+Deno.test("slowness that follows the leaders is undone, and then left alone", () => {
   const after = machines(3);
   assertEquals(after(20, { a: 800 }), "a");
   assertEquals(after(10, { a: 800, b: 800 }), "a");
   assertEquals(after(11, { b: 800 }), "");
-  assertEquals(after(3600, { b: 900 }), "");
-  assertEquals(after(3600, { c: 900 }), "");
+  assertEquals(after(150, { b: 900 }), "");
+  assertEquals(after(150, { c: 900 }), "");
   assertEquals(after(600, {}), "");
   assertEquals(after(20, { c: 900 }), "c");
 });
@@ -41,7 +41,7 @@ for (const count of [3, 5]) {
     const after = machines(count);
     after(20, { a: 800 });
     assertEquals(after(300, { a: 800, b: 800 })[0], "a");
-    assertEquals(after(300, { a: 800, c: 800 }), "a");
+    assertEquals(after(300, { a: 800, c: 800 }), count === 3 ? "a" : "ac");
     assertEquals(after(61, {}), "");
   });
 }
@@ -68,4 +68,34 @@ Deno.test("disks that were slow repeatedly take the leaders of one that is slow 
     assertEquals(after(110, {}), "");
   }
   assertEquals(after(20, { c: 1500 }), "c");
+});
+
+Deno.test("a disk that becomes slow long after a handover is not excused as load", () => {
+  const after = machines(3);
+  after(40, { a: 800 });
+  after(30, {});
+  assertEquals(after(16, { b: 1500 }), "ab");
+});
+
+Deno.test("a bad disk that was taken for load loses its leaders five minutes later", () => {
+  const after = machines(3);
+  after(20, { a: 800 });
+  assertEquals(after(300, { b: 1500 }), "");
+  assertEquals(after(30, { b: 1500 }), "b");
+  assertEquals(after(3600, { b: 1500 }), "b");
+});
+
+Deno.test("lasting load is tested ever more rarely, and afresh after a calm", () => {
+  const after = machines(3);
+  let busy = "a";
+  /** The minutes until the busy machine hands over, after which the other one is busy. */
+  const minutesToHandover = (): number => {
+    let seconds = 0;
+    while (seconds < 100_000 && after(1, { [busy]: 800 }) !== busy) seconds++;
+    busy = busy === "a" ? "b" : "a";
+    return Math.floor(seconds / 60);
+  };
+  assertEquals(Array.from({ length: 8 }, minutesToHandover), [0, 5, 20, 80, 320, 1280, 1440, 1440]);
+  after(600, {});
+  assertEquals(Array.from({ length: 2 }, minutesToHandover), [0, 5]);
 });
