@@ -50,11 +50,6 @@ export class Slots {
     this.#freeRestoreBytes = maxConcurrent === 0 ? 0 : restoreBytes;
   }
 
-  /** Whether any handover is running, or has been started in this pass. */
-  get hasHandovers(): boolean {
-    return this.#handovers > 0;
-  }
-
   /**
    * Counts the restore of one of a shard's replicas toward the budget of bytes. Returns false if it
    * needs a slot instead: it does not fit, or its leader does not report its size.

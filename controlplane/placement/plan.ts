@@ -91,8 +91,7 @@ export function* planning(input: PlacementInput): Slices<PlannedStep[]> {
     decisions.set(shard, decision);
     if (decision.assignment !== undefined) pass.fleet.replace(shard, decision.assignment);
   }
-  // A handover turns a leader into a follower, which may be the best one to move.
-  while (!pass.slots.hasHandovers) {
+  for (;;) {
     const idle = pass.shards.filter((shard) => !decisions.has(shard));
     const replacement = yield* nextReplacement(pass, idle);
     if (replacement === undefined) break;

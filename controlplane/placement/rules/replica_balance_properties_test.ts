@@ -124,24 +124,6 @@ Deno.test("at rest, no move brings the fullest and the emptiest machine much clo
   fc.assert(property, RUNS);
 });
 
-/** A handover frees the follower that is the best to move. */
-const AFTER_HANDOVER: Growth = {
-  old: [{ disk: 2000, zone: "y", region: "east" }, { disk: 300, zone: "x", region: "east" }, {
-    disk: 1000,
-    zone: "y",
-    region: "east",
-  }],
-  added: [{ disk: 300, zone: "z", region: "west" }],
-  streams: [
-    { size: 9, replication_factor: 3, isBound: false },
-    { size: 6, replication_factor: 2, isBound: false },
-    { size: 4, replication_factor: 3, isBound: true },
-    { size: 27, replication_factor: 2, isBound: false },
-  ],
-  hasZones: false,
-  maxConcurrentMoves: 3,
-};
-
 /** The GiB that balancing copies, that its new replicas hold, and that the machines gain by it. */
 function costOf(given: Growth): { copied: number; kept: number; gained: number } {
   const cluster = grown(given);
@@ -174,11 +156,6 @@ Deno.test("balancing copies at most twice the bytes that its result needs", () =
   });
   fc.assert(property, RUNS);
   assert(total.copied <= total.gained, `${total.copied} GiB shifted ${total.gained}`);
-});
-
-Deno.test("balancing waits for a handover that frees the best follower to move", () => {
-  const { copied, gained } = costOf(AFTER_HANDOVER);
-  assert(copied <= 2 * gained, `${copied} GiB were copied to shift ${gained}`);
 });
 
 Deno.test("balancing rests while retention swings the sizes on nearly empty disks", () => {

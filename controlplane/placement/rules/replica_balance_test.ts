@@ -49,6 +49,27 @@ Deno.test("balance: no follower moves while balancing is off, or a disk is unkno
   }
 });
 
+Deno.test("balance: a handover that is stuck holds no other shard back", () => {
+  const cluster = grown();
+  const stuck = cluster.at("s0");
+  const key = [...cluster.assignments].find(([, each]) => each === stuck)![0];
+  cluster.assignments.set(key, {
+    ...stuck,
+    generation: stuck.generation + 1,
+    state: "draining",
+    successor: stuck.replicas[0]!,
+    move_reason: "drain",
+    move_started_at_millis: cluster.nowMillis,
+  });
+  for (let pass = 0; pass < 40; pass++) {
+    cluster.pass();
+    cluster.reportAll();
+    cluster.report("s0", { drained: false });
+  }
+  assertEquals(cluster.at("s0").state, "draining");
+  assertEquals([cluster.held("d"), cluster.held("e")], [300, 300]);
+});
+
 Deno.test("balance: backlogs that come and go on nearly empty disks move no replica", () => {
   const cluster = new SizedCluster();
   for (const id of "abcde") cluster.addMachine(id, 500);
