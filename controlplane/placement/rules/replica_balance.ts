@@ -17,8 +17,10 @@ import { beginSetChange } from "./change_set.ts";
 
 /** Two machines are balanced if their fills differ by at most this part of the greater. */
 const TOLERANCE = 0.15;
-/** Fills that differ by less than this are noise, as retention and passing backlogs cause it. */
-const MIN_GAP = 0.1;
+/** Smaller differences in fill are noise, as retention and passing backlogs cause it. */
+const MIN_GAP = { usual: 0.1, starved: 0.01 };
+/** A machine is starved if it holds less than this part of its share. */
+const STARVED_BELOW = 0.5;
 /** A move may reverse the gap between two machines, if at most half of the gap remains. */
 const MAX_SHIFT = 1.5;
 /** Followers stay if all of them together would close less than this part of the gap. */
@@ -111,12 +113,13 @@ function toBestMachine(
 }
 
 /** Whether a move is worth its copy. A small gap counts only if the numbers of replicas agree. */
-function isEmptier(destination: MachineLoad, source: MachineLoad): boolean {
+function isEmptier({ fleet }: Pass, destination: MachineLoad, source: MachineLoad): boolean {
   const gap = fillOf(source) - fillOf(destination);
   if (gap <= TOLERANCE * fillOf(source)) return false;
   const evensCounts = (destination.replicas + 0.5) / destination.capacityBytes <
     (source.replicas - 0.5) / source.capacityBytes;
-  return gap >= MIN_GAP || evensCounts;
+  const isStarved = destination.bytes < STARVED_BELOW * fleet.shareBytes(destination);
+  return gap >= (isStarved ? MIN_GAP.starved : MIN_GAP.usual) || evensCounts;
 }
 
 /** The next move for balance among `shards`: from the fullest machine that has one. */
@@ -131,7 +134,7 @@ export function* nextReplacement(
   if (!input.balancesReplicas || !areDisksKnown) return undefined;
   const machines = [...fleet.storing.keys()].sort((a, b) => fillOf(a) - fillOf(b));
   for (const source of machines.toReversed()) {
-    const emptier = machines.filter((each) => isEmptier(each, source));
+    const emptier = machines.filter((each) => isEmptier(pass, each, source));
     if (emptier.length === 0) continue;
     const followers = shards.flatMap((shard): Follower[] => {
       const current = shard.assignment;

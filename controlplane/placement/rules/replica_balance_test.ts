@@ -70,6 +70,16 @@ Deno.test("balance: a handover that is stuck holds no other shard back", () => {
   assertEquals([cluster.held("d"), cluster.held("e")], [300, 300]);
 });
 
+Deno.test("balance: a new machine takes large shards too from nearly empty disks", () => {
+  const cluster = new SizedCluster();
+  for (const id of "abc") cluster.addMachine(id);
+  for (const size of [30, 30, 30, ...Array(40).fill(0.01)]) cluster.addStream(size);
+  cluster.settle();
+  cluster.addMachine("d");
+  cluster.settle();
+  assertEquals([..."abcd"].map((id) => Math.round(cluster.held(id))).sort(), [60, 60, 60, 90]);
+});
+
 Deno.test("balance: backlogs that come and go on nearly empty disks move no replica", () => {
   const cluster = new SizedCluster();
   for (const id of "abcde") cluster.addMachine(id, 500);
