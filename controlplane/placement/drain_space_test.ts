@@ -92,3 +92,27 @@ Deno.test("a drained worker does not fill its own machine's disk with a second c
   assertEquals(cluster.pass(), { "s0/0": "waiting: no disk has space" });
   assert(problemOf(cluster) !== undefined);
 });
+
+for (const [name, drain] of Object.entries(DRAINS)) {
+  for (const [disk, isTight] of [[100, true], [1000, false]] as const) {
+    for (const [replication_factor, shards] of [[3, 18], [1, 54]] as const) {
+      const title = `${name}, ${replication_factor} replicas, disks of ${disk} GiB`;
+      Deno.test(`${title}: the listing shows throughout whether space is missing`, () => {
+        const cluster = new SizedCluster();
+        for (const id of "abcde") cluster.addMachine(id, disk);
+        for (let at = 0; at < shards; at++) cluster.addStream(7.5, { replication_factor });
+        cluster.settle();
+        drain(cluster, "a");
+        for (let pass = 0; pass < 60; pass++) {
+          cluster.pass();
+          cluster.reportAll();
+          const { items } = listReplication(cluster.input(), true);
+          if (cluster.leads()["a"] === 0 || replication_factor === 1) {
+            assertEquals(items.length > 0, isTight, `pass ${pass}`);
+          }
+        }
+        assertEquals(cluster.held("a") > 0, isTight);
+      });
+    }
+  }
+}

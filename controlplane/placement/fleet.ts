@@ -295,9 +295,9 @@ export class Fleet {
   }
 
   /** Updates the load counts when `after` replaces the shard's assignment. */
-  replace(shard: Shard, after: ShardAssignment): void {
-    this.#count(shard.assignment, after);
-    this.loads.replace(shard, after);
+  replace(shard: Shard, after: ShardAssignment, before = shard.assignment): void {
+    this.#count(before, after);
+    this.loads.replace(shard, after, before);
   }
 
   #count(before: ShardAssignment | undefined, after: ShardAssignment): void {

@@ -7,10 +7,11 @@ import { type SyncFault, syncFaultOf, writeRateOf } from "./in_sync.ts";
 import type { PlacementInput } from "./input.ts";
 import { bytesOf } from "./machine_loads.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
+import { planningOrder } from "./planning_order.ts";
 import { remedyFor } from "./remedy.ts";
-import { followerAwaitsSpace } from "./rules/change_set.ts";
+import { reserveFollowers } from "./rules/change_set.ts";
 import { nextReplacement } from "./rules/replica_balance.ts";
-import { leaderAwaitsSpace } from "./rules/start_move.ts";
+import { reserveLeader } from "./rules/start_move.ts";
 import type { Shard } from "./shard.ts";
 import { atOnce } from "./slices.ts";
 
@@ -109,11 +110,25 @@ export function listMoves(input: PlacementInput): MoveItem[] {
   return openPass(input).shards.flatMap((shard) => describeMove(input, shard) ?? []);
 }
 
-function awaitsSpace(pass: Pass, shard: Shard): boolean {
-  const { assignment: current, owner } = shard;
-  if (current === undefined || !owner.durable || current.joining !== undefined) return false;
-  return followerAwaitsSpace(pass, shard, current) ||
-    (!isMoving(current) && leaderAwaitsSpace(pass, shard, current));
+/** The shards that find no space once the copies ahead of theirs are made. Changes `pass`. */
+function awaitingSpace(pass: Pass): Set<Shard> {
+  const awaiting = new Set<Shard>();
+  for (const shard of planningOrder(pass)) {
+    const { assignment: current, owner } = shard;
+    if (current === undefined || !owner.durable || current.joining !== undefined) continue;
+    const fits = reserveFollowers(pass, shard, current) &&
+      (isMoving(current) || reserveLeader(pass, shard, current));
+    if (!fits) awaiting.add(shard);
+  }
+  return awaiting;
+}
+
+function awaitedBytes({ fleet }: Pass, shard: Shard): number {
+  const { assignment, owner } = shard;
+  const staying = members(assignment!).filter((id) =>
+    fleet.availability(shard, id) === "live" && !fleet.isLastResort(id) && !isHalted(shard, id)
+  );
+  return Math.max(1, owner.factor - staying.length) * bytesOf(shard);
 }
 
 function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
@@ -137,10 +152,6 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const halted = replicaSet.filter((id) => isHalted(shard, id)).sort()
     .map((node_id) => ({ node_id, ...report!.halted[node_id]! }));
   const rate = writeRateOf(pass.input, shard);
-  const staying = seated.filter((id) =>
-    fleet.availability(shard, id) === "live" && !fleet.isLastResort(id)
-  );
-  const awaited_bytes = Math.max(1, desired - staying.length) * bytesOf(shard);
   const isRestoring = joining !== undefined && assignment !== undefined &&
     !isRelocating(assignment);
   return {
@@ -154,7 +165,6 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
     ...(halted.length === 0 ? {} : { halted }),
     ...(isRestoring ? { restoring: joining } : {}),
     ...(owner.durable && owner.awaits !== undefined ? { awaits_feature: owner.awaits } : {}),
-    ...(awaitsSpace(pass, shard) ? { awaits_space: true as const, awaited_bytes } : {}),
     ...(remedy === undefined ? {} : { remedy }),
     ...(report?.leader_bytes === undefined ? {} : { bytes: report.leader_bytes }),
     ...(rate === undefined ? {} : { records_per_second: rate }),
@@ -167,7 +177,13 @@ export function listReplication(
   onlyLacking = false,
 ): ReplicationListing {
   const pass = openPass(input);
-  const items = pass.shards.map((shard) => describeReplicas(pass, shard));
+  const described = pass.shards.map((shard) => ({ shard, item: describeReplicas(pass, shard) }));
+  const awaiting = awaitingSpace(pass);
+  const items = described.map(({ shard, item }): ReplicationItem =>
+    awaiting.has(shard)
+      ? { ...item, awaits_space: true, awaited_bytes: awaitedBytes(pass, shard) }
+      : item
+  );
   const lacking = items.filter((item) => item.under_replicated || item.awaits_space);
   const under_replicated = lacking.filter((item) => item.under_replicated).length;
   return { under_replicated, items: onlyLacking ? lacking : items };

@@ -85,11 +85,11 @@ export class MachineLoads {
   }
 
   /** Updates the loads when `after` replaces the shard's assignment. */
-  replace(shard: Shard, after: ShardAssignment): void {
-    this.#count(shard, shard.assignment, -1);
+  replace(shard: Shard, after: ShardAssignment, before: ShardAssignment | undefined): void {
+    this.#count(shard, before, -1);
     this.#count(shard, after, 1);
     const learner = learnerOf(after);
-    const wasCopying = shard.assignment !== undefined && learnerOf(shard.assignment) === learner;
+    const wasCopying = before !== undefined && learnerOf(before) === learner;
     if (!wasCopying) this.#expect(shard, after);
   }
 

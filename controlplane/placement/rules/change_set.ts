@@ -213,9 +213,20 @@ export function awaitsRepair(pass: Pass, shard: Shard, current: ShardAssignment)
   return findChange(pass, shard, current)?.reason === "restore";
 }
 
-/** Whether the shard needs a new follower for which no disk has space. */
-export function followerAwaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
-  return findChange(pass, shard, current)?.reason === WAITING.noSpace;
+/**
+ * Counts the followers that the shard is yet to get toward the loads of `pass`, so that the next
+ * shard cannot rely on the same space. Returns false if no disk has space for one of them.
+ */
+export function reserveFollowers(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  for (let count = 0; count < shard.owner.factor; count++) {
+    const change = findChange(pass, shard, current);
+    if (change === null || "action" in change) return change?.reason !== WAITING.noSpace;
+    const { assignment } = beginSetChange(pass, current, change);
+    pass.fleet.replace(shard, assignment, current);
+    if (change.replacing === undefined) break;
+    current = revise(current, without(assignment.replicas, change.replacing), current.state);
+  }
+  return true;
 }
 
 /** Starts copying the shard to a new follower. */

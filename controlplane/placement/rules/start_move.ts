@@ -120,7 +120,7 @@ function chooseDestination(
 }
 
 /** Whether the shard should leave its leader, but only a disk without space could take it. */
-export function leaderAwaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+function leaderAwaitsSpace(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { fleet, input } = pass;
   const isForced = mustLeave(pass, shard, current);
   if (!isForced && !fleet.isLastResort(current.leader)) return false;
@@ -131,6 +131,19 @@ export function leaderAwaitsSpace(pass: Pass, shard: Shard, current: ShardAssign
   );
   return isHeldBack &&
     chooseDestination(pass, shard, current, currentReport(input, shard), "drain") === undefined;
+}
+
+/**
+ * If the shard should leave its leader, counts that move toward the loads of `pass`. Returns false
+ * if only a disk without space could take it.
+ */
+export function reserveLeader(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { fleet, input } = pass;
+  if (!mustLeave(pass, shard, current) && !fleet.isLastResort(current.leader)) return true;
+  const destination = chooseDestination(pass, shard, current, currentReport(input, shard), "drain");
+  if (destination === undefined) return !leaderAwaitsSpace(pass, shard, current);
+  fleet.replace(shard, beginMove(pass, shard, current, destination, "drain").assignment);
+  return true;
 }
 
 /** Moves a shard off a leader that is draining, is a last resort or leads more than its share. */
