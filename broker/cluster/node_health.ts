@@ -27,6 +27,8 @@ export interface HealthSources {
   readonly jobMemory?: Budget | undefined;
   readonly keyMemory?: Budget;
   readonly fsyncMode?: FsyncMode;
+  /** Whether a shard's group journal is open. Jobs wait for fsyncs in every `fsyncMode`. */
+  readonly hasJournals?: () => boolean;
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
   readonly slowLinks?: () => readonly SlowLink[];
@@ -38,6 +40,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
   const endMs = sources.certificateEndMs();
   const caEndMs = sources.caEndMs?.();
   const compact_streams = sources.compactStreams?.() ?? [];
+  const fsync_mode = sources.hasJournals?.() ? undefined : sources.fsyncMode;
   const slow_fsync_ms = sources.slowDisk?.fsyncMs;
   const slow_links = sources.slowLinks?.() ?? [];
   const [job_memory, key_memory] = [sources.jobMemory, sources.keyMemory].map(useOf);
@@ -57,7 +60,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     ...(compact_streams.length > 0 ? { compact_streams } : {}),
     ...job_memory && { job_memory },
     ...key_memory && { key_memory },
-    ...(sources.fsyncMode === undefined ? {} : { fsync_mode: sources.fsyncMode }),
+    ...(fsync_mode === undefined ? {} : { fsync_mode }),
     ...(slow_fsync_ms === undefined ? {} : { slow_fsync_ms }),
     ...(slow_links.length > 0 ? { slow_links } : {}),
   };

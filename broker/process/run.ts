@@ -269,6 +269,7 @@ async function stopped(
     certificateEndMs: () => certificates.firstToExpire?.endMs,
     caEndMs: () => certificates.caEndMs,
     compactStreams: () => compactStreams(catalog),
+    hasJournals: () => catalog.groups?.open().some(() => true) ?? false,
     jobMemory: catalog.groups?.jobs,
     keyMemory: keys,
   };

@@ -278,6 +278,7 @@ export class ClusterNode {
       | "certificateEndMs"
       | "caEndMs"
       | "compactStreams"
+      | "hasJournals"
       | "jobMemory"
       | "keyMemory"
     >,

@@ -139,6 +139,21 @@ export const SCENARIOS: Scenarios = {
       assertLess(writes.slowestMs, 500);
     },
   },
+  "one sick machine: periodic fsyncs are slow, and a Leader queue leaves": {
+    profile: { fsync: "periodic", consistency: "Leader" },
+    pausesMs: 200_000,
+    async run(cluster) {
+      const [leader] = await create(cluster, "stream", "mail");
+      const queue = (await cluster.connect()).queue("mail");
+      await queue.add("x");
+      slowDisk(1500)(leader);
+      for (let second = 0; second < 90 && await leads(cluster, leader); second++) {
+        await queue.add("x", { id: `job-${second}` }).catch(() => {});
+        await sleep(1000);
+      }
+      assert(!await leads(cluster, leader));
+    },
+  },
   "one sick machine: it freezes again and again": oneSick(3, "broker_unsteady", flap),
   "one sick machine: a new machine still takes shards that have one replica": {
     profile: { replicas: 1 },
