@@ -25,6 +25,10 @@ server:
 # Refuse `helm upgrade` unless every pod is ready within two minutes.
 checkBeforeUpgrade: true
 
+# For an upgrade that has failed with "Duplicate value": change nothing, and print the commands that
+# set the ports.
+printPortCommands: false
+
 # Limit each server or broker to the memory that it requests, unless its `resources` have a limit.
 # Without a limit, a broker sizes its budgets by the memory of the whole node.
 # null: true for a new installation, while `helm upgrade` keeps what is installed.

@@ -206,7 +206,7 @@ testWith("helm", "an upgrade keeps the installed memory limit, or its absence", 
   await succeed("cp", ["-r", `${CHART}/.`, folder.path]);
   const file = `${folder.path}/templates/_server.tpl`;
   const template = await Deno.readTextFile(file);
-  await Deno.writeTextFile(file, template.replace(/lookup .* \}\}/, ".root.Values.installed }}"));
+  await Deno.writeTextFile(file, template.replace(/\(lookup "apps.*?\)/, ".root.Values.installed"));
   const limitAfter = async (memory: string | undefined, ...flags: string[]) => {
     const resources = { requests: { memory: "2Gi" }, limits: memory && { memory } };
     const set = { spec: { template: { spec: { containers: [{ name: "server", resources }] } } } };

@@ -47,7 +47,7 @@ export class Kubernetes implements AsyncDisposable {
       --secure-port ${apiPort} --advertise-address 127.0.0.1 --endpoint-reconciler-type none
       --cert-dir . --token-auth-file tokens.csv --service-cluster-ip-range 10.96.0.0/16
       --service-account-key-file accounts.key --service-account-signing-key-file accounts.key
-      --service-account-issuer ${server}`);
+      --service-account-issuer ${server} --authorization-mode RBAC`);
     await poll(() => this.type("kubectl get --raw /readyz || ! tail -n 3 etcd.log kube-*.log"), {
       ...WAIT,
       everyMs: 1000,

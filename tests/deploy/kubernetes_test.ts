@@ -17,6 +17,10 @@ const VERSION_0_8 = "9825f815";
 const WITHOUT_TCP = "55b7a79";
 const UPGRADE = "helm upgrade felix deploy/chart --reuse-values";
 const CONTAINER = ".spec.template.spec.containers[0]";
+const MODE_AND_LIMIT = `{${CONTAINER}.env[?(@.name=="FELIX_DURABLE_FSYNC_MODE")].value} ` +
+  `{${CONTAINER}.resources.limits.memory}`;
+/** The kinds that the chart creates, and ConfigMaps, in which Helm can store its releases. */
+const OWN_KINDS = "services,statefulsets.apps,jobs.batch,poddisruptionbudgets.policy,configmaps";
 
 const STORAGE_CLASS = {
   apiVersion: "storage.k8s.io/v1",
@@ -133,11 +137,9 @@ async function installsBrokers(release: Release): Promise<void> {
   await release.type(documented("found=false"));
   await release.awaitRollout("felix-controlplane");
   await release.type(documented("--cascade=orphan").replaceAll("server", "broker"));
-  const mode = `{${CONTAINER}.env[?(@.name=="FELIX_DURABLE_FSYNC_MODE")].value}`;
-  const path = `${mode} {${CONTAINER}.resources.limits.memory}`;
-  assertEquals(await release.get("statefulset/felix-broker", path), "shared 1Gi");
+  assertEquals(await release.get("statefulset/felix-broker", MODE_AND_LIMIT), "shared 1Gi");
   await release.type(`${UPGRADE} --set broker.kafka=true`);
-  assertEquals(await release.get("statefulset/felix-broker", path), "shared 1Gi");
+  assertEquals(await release.get("statefulset/felix-broker", MODE_AND_LIMIT), "shared 1Gi");
   assertEquals(await release.ports("service/felix-broker-0"), [...pairsOf(1), "kafka:9092/TCP"]);
 }
 
@@ -177,9 +179,36 @@ async function recoversFromDuplicate(release: Release): Promise<void> {
   await release.install(VERSION_0_8, "server.enabled=true,server.workers=5");
   const lower = `${UPGRADE} --set server.workers=4`;
   await assertRejects(() => release.type(lower), Error, "Duplicate value");
-  await release.followAdvice(lower, "felix-server");
+  const ask = `${lower} --set printPortCommands=true`;
+  await release.followAdvice(ask, "felix-server");
+  await assertRejects(() => release.type(ask), Error, "The ports need no commands");
   await release.type(lower);
   await expectWorkers(release, "server", 4);
+}
+
+async function upgradesAfterFailure(release: Release): Promise<void> {
+  await release.install(VERSION_0_8, "found=false");
+  const own = { spec: { ports: [{ name: "own", port: 7000 }] } };
+  await release.type(`kubectl patch service felix-broker -p '${JSON.stringify(own)}'`);
+  const invalid = `${UPGRADE} --set broker.resources.requests.cpu=lots`;
+  for (const kafka of [false, true]) {
+    await assertRejects(() => release.type(invalid), Error, "quantities must match");
+    await release.type(`helm upgrade felix deploy/chart --set broker.kafka=${kafka}`);
+  }
+  assertEquals(await release.ports("service/felix-broker-0"), [...pairsOf(1), "kafka:9092/TCP"]);
+}
+
+async function needsOnlyOwnKinds(release: Release): Promise<void> {
+  await release.type(`kubectl create role deployer --verb '*' --resource ${OWN_KINDS}
+    kubectl create rolebinding deployer --role deployer --user deployer`);
+  const deploy = (commands: string) =>
+    release.type(`export HELM_DRIVER=configmap HELM_KUBEASUSER=deployer\n${commands}`);
+  await assertRejects(() => release.type("kubectl get pods --as deployer"), Error, "Forbidden");
+  await deploy(`helm install felix ${VERSION_0_8}/deploy/chart`);
+  await release.awaitRollout("felix-broker");
+  await deploy(`${UPGRADE} --set broker.kafka=true`);
+  await deploy(documented("--cascade=orphan").replaceAll("server", "broker"));
+  assertEquals(await release.get("statefulset/felix-broker", MODE_AND_LIMIT), "shared 1Gi");
 }
 
 async function addsTcpPorts(release: Release): Promise<void> {
@@ -220,6 +249,8 @@ testWith("kube-apiserver", "the chart in a Kubernetes API server", async (test) 
     "one worker, two, and one, on the client's side": () => changesWorkers(clientSide, true),
     "the printed commands mend a failed upgrade": () => recoversFromDuplicate(clientSide),
     "the printed commands add TCP ports, and keep a user's port": () => addsTcpPorts(clientSide),
+    "a failed upgrade does not stop the next": () => upgradesAfterFailure(clientSide),
+    "upgrades need no access to pods or Secrets": () => needsOnlyOwnKinds(byDefault),
   };
   if (!isHelm3) {
     steps["one worker, two, and one, on the server's side"] = () =>

@@ -1,8 +1,9 @@
 {{/*
 A client-side upgrade merges lists of ports by number, and so confuses TCP 5000 with UDP 5000. It
-adds only one of such a pair, without an error. When a long list changes, it may also fail with
-"Duplicate value". It leaves a list alone that is already right, so in both cases this refuses the
-upgrade and prints the commands that set the lists. A server-side upgrade needs none of them.
+adds only one of such a pair, without an error. It leaves a list alone that is already right, so
+this refuses such an upgrade and prints the commands that set the lists. When a long list changes,
+an upgrade may also fail with "Duplicate value", and `printPortCommands` asks for the same commands.
+A server-side upgrade needs none of them.
 
 Takes the dict of a server, with the names of its pods' own `services` and their `servicePorts`.
 */}}
@@ -46,15 +47,17 @@ Takes the dict of a server, with the names of its pods' own `services` and their
 {{- end }}
 {{- end }}
 
-{{- if and $patches (not $isServerSide) }}
-{{- if or $lacksPort (include "felix.lastUpgradeFailed" $release) }}
+{{- $isAsked := .root.Values.printPortCommands }}
+{{- if and $patches (not $isServerSide) (or $lacksPort $isAsked) }}
 {{- $lines := list "Helm cannot change these ports. Run this, then repeat the upgrade:" "" }}
 {{- range $target, $patch := $patches }}
 {{- $command := printf "kubectl patch -n %s %s --field-manager helm" $release.Namespace $target }}
 {{- $lines = append $lines (printf "%s --type json -p '%s'" $command (toJson $patch)) }}
 {{- end }}
 {{- fail (printf "%s\n" (join "\n" $lines)) }}
-{{- end }}
+{{- else if $isAsked }}
+{{- /* A release that stored this value would pass it on to later upgrades. */}}
+{{- fail "The ports need no commands. Repeat the upgrade without printPortCommands." }}
 {{- end }}
 {{- end }}
 
@@ -87,13 +90,6 @@ Takes the dict of a server, with the names of its pods' own `services` and their
 {{- $_ := set $change "patch" (dict "op" "add" "path" .path "value" $ports) }}
 {{- end }}
 {{- toJson $change }}
-{{- end }}
-
-{{/* Takes the release. Not empty if Helm has recorded its previous revision as failed. */}}
-{{- define "felix.lastUpgradeFailed" -}}
-{{- $record := printf "sh.helm.release.v1.%s.v%d" .Name (sub .Revision 1) }}
-{{- $labels := ((lookup "v1" "Secret" .Namespace $record).metadata).labels }}
-{{- if eq (toString ($labels).status) "failed" }}true{{ end }}
 {{- end }}
 
 {{/* The partition with which the printed commands pause a rollout. */}}

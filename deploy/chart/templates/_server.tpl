@@ -14,6 +14,8 @@ kind: Service
 metadata:
   name: {{ .root.Release.Name }}-{{ .kind }}
   labels: {{- include "felix.labels" . | nindent 4 }}
+  annotations:
+    felix/installed: {{ include "felix.record" . | quote }}
 spec:
   clusterIP: None
   # Servers must find each other before they are ready.
@@ -79,22 +81,27 @@ annotations:
 {{- end }}
 {{- end }}
 
+{{/* The parts of the container that an upgrade keeps, as JSON. Other settings may be secret. */}}
+{{- define "felix.record" -}}
+{{- $record := dict "resources" (include "felix.resources" . | fromYaml) }}
+{{- range include "felix.env" . | fromYamlArray }}
+{{- if eq .name "FELIX_DURABLE_FSYNC_MODE" }}{{ $_ := set $record "env" (list .) }}{{ end }}
+{{- end }}
+{{- toJson $record }}
+{{- end }}
+
 {{/* The installed container as JSON, or `{}` if there is none. While the StatefulSet is being
-     replaced, as for larger volumes, only its pods have the container. */}}
+     replaced, as for larger volumes, this is the record on its Service. The chart looks up only
+     its own objects, because whoever installs it may have access to no others, not even pods. */}}
 {{- define "felix.installed" -}}
 {{- $name := printf "%s-%s" .root.Release.Name .kind }}
-{{- $set := lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name }}
-{{- $pod := (($set).spec).template }}
-{{- range $at := until (int (index .root.Values .kind).replicas) }}
-{{- if and (not $pod) $.root.Release.IsUpgrade }}
-{{- $pod = lookup "v1" "Pod" $.root.Release.Namespace (printf "%s-%d" $name $at) }}
+{{- $service := lookup "v1" "Service" .root.Release.Namespace $name }}
+{{- $installed := dig "metadata" "annotations" "felix/installed" "{}" $service }}
+{{- $set := (lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name).spec }}
+{{- range ((($set).template).spec).containers }}
+{{- if eq .name $.kind }}{{ $installed = toJson . }}{{ end }}
 {{- end }}
-{{- end }}
-{{- $installed := dict }}
-{{- range (($pod).spec).containers }}
-{{- if eq .name $.kind }}{{ $installed = . }}{{ end }}
-{{- end }}
-{{- toJson $installed }}
+{{- $installed }}
 {{- end }}
 
 {{/* Takes a quantity of Kubernetes, such as 1.5Gi, 2G or 1e9, and returns its number of bytes. */}}
@@ -117,8 +124,9 @@ annotations:
 {{- else if .root.Release.IsUpgrade }}
 {{- $installed := (include "felix.installed" . | fromJson).resources }}
 {{- $kept := (($installed).limits).memory | default "" }}
-{{- $wasRequest := eq $kept ((($installed).requests).memory | default "none") }}
 {{- $keptBytes := include "felix.bytes" $kept | float64 }}
+{{- $oldRequest := (($installed).requests).memory | default 0 }}
+{{- $wasRequest := and $kept (eq $keptBytes (include "felix.bytes" $oldRequest | float64)) }}
 {{- $isTooLow := and $kept (lt $keptBytes (include "felix.bytes" ($limit | default 0) | float64)) }}
 {{- if not (or $wasRequest $isTooLow) }}{{ $limit = $kept }}{{ end }}
 {{- end }}
