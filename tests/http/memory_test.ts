@@ -20,6 +20,8 @@ Deno.test("near exhaustion, unread downloads hold back only large reads", async 
   assertMatch(await unread.until(/\r\n\r\n/), /^HTTP\/1.1 200/);
   await poll(async () => await broker.metric(USED) === 8 * MIB);
 
+  const readBytes = () => broker.metric("felix_storage_read_bytes_total");
+  const readBefore = await readBytes();
   let isAnswered = false;
   const large = [LARGE, "GET streams/mail/records?from=1"]
     .map((line) => api(line).finally(() => isAnswered = true));
@@ -30,6 +32,7 @@ Deno.test("near exhaustion, unread downloads hold back only large reads", async 
   for (const answer of await Promise.all(large)) {
     assertEquals([codeOf(answer), answer.headers.get("retry-after")], ["503 overloaded", "1"]);
   }
+  assert(await readBytes() - readBefore < MIB, "the refused page was read");
 
   unread[Symbol.dispose]();
   assertEquals((await api(LARGE)).text.length, 8 * MIB);

@@ -158,6 +158,13 @@ Deno.test("balancing copies at most twice the bytes that its result needs", () =
   assert(total.copied <= total.gained, `${total.copied} GiB shifted ${total.gained}`);
 });
 
+Deno.test("each of a fixed sample of fleets copies at most twice what its machines gain", () => {
+  for (const given of fc.sample(growth, { ...RUNS, seed: 1 })) {
+    const { copied, gained } = costOf(given);
+    assert(copied <= 2 * gained, `${copied} GiB were copied to shift ${gained}`);
+  }
+});
+
 Deno.test("balancing rests while retention swings the sizes on nearly empty disks", () => {
   const periods = fc.array(fc.integer({ min: 3, max: 12 }), { minLength: 6, maxLength: 16 });
   const property = fc.property(fc.integer({ min: 4, max: 6 }), periods, (machines, periods) => {

@@ -191,6 +191,23 @@ Deno.test("an index goes with its segment, also if an older release has removed 
   await log.close();
 });
 
+Deno.test("a log that is restored into the place of another does not use its index", async () => {
+  const old = await indexed();
+  const [path] = filesOn(old) as [string];
+  const disk = new SimulatedDisk();
+  let log = await open(disk, NONE);
+  // Each table ends at the same position as before, but the key is in other blocks.
+  await append(log, 5 * BLOCK_RECORDS, { 1: "a.2", [BLOCK_RECORDS]: "a.1" });
+  await log.close();
+  disk.setBytes(path, old.bytes(path));
+  log = await open(disk, SMALL);
+  for (const _ of ["with the stale index", "with a new one"]) {
+    assertEquals(await find(log, ["a.1"]), [`${BLOCK_RECORDS} a.1`]);
+    await built();
+  }
+  await log.close();
+});
+
 const KEYS = ["a.1", "a.1.x", "a.2.x", "b", "a.b.c.d.1.x", "a.b.c.d.2.x"];
 const FILTERS = ["a.1", "a.1.>", "a.*.x", "b", "a.b.c.d.1.>", "*.2.x", "a.3"];
 const STEPS = fc.array(
