@@ -54,8 +54,8 @@ class History {
 export class SickMachines {
   readonly #histories = new Map<string, History>();
   #outageMs = -Infinity;
-  /** The duration of the slow fsyncs that followed the leaders to another machine; otherwise 0. */
-  #loadFsyncMs = 0;
+  /** The machines between which slow fsyncs followed the leaders, and the duration of those. */
+  readonly #loadFsyncMs = new Map<string, number>();
   /** When the cause was last found to be load, and how long that verdict holds. */
   #verdict = { atMs: -Infinity, holdsMs: 0 };
 
@@ -73,10 +73,10 @@ export class SickMachines {
     for (const [machine, { isHeard, slowFsyncMs }] of reports) {
       const history = this.#histories.get(machine) ?? new History();
       this.#histories.set(machine, history);
-      const standsOut = areMostFast && slowFsyncMs > BEYOND_LOAD * this.#loadFsyncMs;
+      const standsOut = areMostFast && this.#exceedsLoad(machine, slowFsyncMs);
       if (slowFsyncMs > 0) noteSlowDisk(history, standsOut, slowFsyncMs, nowMs);
       else noteFastDisk(history);
-      if (isHeard) this.#undoIfLoad(history, nowMs);
+      if (isHeard) this.#undoIfLoad(machine, history, nowMs);
       const votes = accusers.filter(({ suspects }) => suspects.has(machine)).length;
       noteSuspicion(history, votes, nowMs);
       history.failuresMs = history.failuresMs.filter((atMs) =>
@@ -85,13 +85,12 @@ export class SickMachines {
     }
     const isCalm = this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS);
     if (isCalm) this.#verdict.holdsMs = 0;
-    if (nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs = 0;
+    if (nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs.clear();
   }
 
   /** Whether fsyncs of this duration come from load, so that moving leaders does not help. */
   isFromLoad(machine: string, slowFsyncMs: number, nowMs: number): boolean {
-    return slowFsyncMs <= BEYOND_LOAD * this.#loadFsyncMs &&
-      this.sicknessOf(machine, nowMs) !== "slow";
+    return !this.#exceedsLoad(machine, slowFsyncMs) && this.sicknessOf(machine, nowMs) !== "slow";
   }
 
   /** Why `machine` should not lead now; `null` if it is well. */
@@ -103,22 +102,28 @@ export class SickMachines {
     return nowMs < slowUntilMs ? "slow" : null;
   }
 
+  #exceedsLoad(machine: string, slowFsyncMs: number): boolean {
+    return slowFsyncMs > BEYOND_LOAD * (this.#loadFsyncMs.get(machine) ?? 0);
+  }
+
   /** Ends a machine's sickness if it has become fast without its leaders, and another one slow. */
-  #undoIfLoad(history: History, nowMs: number): void {
+  #undoIfLoad(machine: string, history: History, nowMs: number): void {
     const { slowUntilMs, slowMs, onset } = history;
     if (nowMs >= slowUntilMs || nowMs - slowMs < RELIEVED_FOR_MS) return;
-    const hasFollowed = this.#histories.values().some(({ reportedSinceMs: sinceMs }) =>
+    const recipients = [...this.#histories].filter(([, { reportedSinceMs: sinceMs }]) =>
       sinceMs !== null && sinceMs > onset.atMs && sinceMs - onset.atMs <= FOLLOWS_WITHIN_MS
-    );
-    if (!hasFollowed) return;
+    ).map(([recipient]) => recipient);
+    if (recipients.length === 0) return;
     history.slowUntilMs = -Infinity;
-    if (this.#loadFsyncMs === 0) {
+    if (this.#loadFsyncMs.size === 0) {
       const { firstMs, growth, longestMs } = LOAD_VERDICT;
       const holdsMs = Math.min(longestMs, Math.max(firstMs, growth * this.#verdict.holdsMs));
       this.#verdict = { atMs: nowMs, holdsMs };
     }
     // A recipient that is far slower than this machine was has a fault of its own.
-    this.#loadFsyncMs = Math.max(this.#loadFsyncMs, onset.fsyncMs);
+    for (const loaded of [machine, ...recipients]) {
+      this.#loadFsyncMs.set(loaded, Math.max(this.#loadFsyncMs.get(loaded) ?? 0, onset.fsyncMs));
+    }
   }
 }
 

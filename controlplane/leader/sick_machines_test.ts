@@ -24,9 +24,26 @@ Deno.test("slowness that follows the leaders is undone, and then left alone", ()
   assertEquals(after(10, { a: 800, b: 800 }), "a");
   assertEquals(after(11, { b: 800 }), "");
   assertEquals(after(150, { b: 900 }), "");
-  assertEquals(after(150, { c: 900 }), "");
+  assertEquals(after(150, { a: 900 }), "");
   assertEquals(after(600, {}), "");
-  assertEquals(after(20, { c: 900 }), "c");
+  assertEquals(after(20, { a: 900 }), "a");
+});
+
+Deno.test("load on two machines does not excuse the slow disk of a third", () => {
+  const after = machines(5);
+  after(20, { a: 800 });
+  assertEquals(after(60, { b: 800 }), "");
+  assertEquals(after(16, { b: 800, c: 800 }), "c");
+  assertEquals(after(200, { b: 800, c: 800 }), "c");
+});
+
+Deno.test("load that reaches a third machine is tested there once", () => {
+  const after = machines(3);
+  after(20, { a: 800 });
+  after(30, { b: 800 });
+  assertEquals(after(20, { c: 800 }), "c");
+  assertEquals(after(11, { a: 800 }), "");
+  assertEquals(after(200, { c: 800 }), "");
 });
 
 Deno.test("a disk that is far slower than the load explains is still relieved", () => {
