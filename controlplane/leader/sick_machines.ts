@@ -85,7 +85,11 @@ export class SickMachines {
     }
     const isCalm = this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS);
     if (isCalm) this.#verdict.holdsMs = 0;
-    if (nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs.clear();
+    const isLoaded = this.#histories.entries().some(([machine, { slowMs }]) =>
+      this.#loadFsyncMs.has(machine) && nowMs - slowMs < RECOVERY_MS
+    );
+    const hasExpired = nowMs - this.#verdict.atMs >= this.#verdict.holdsMs;
+    if (!isLoaded || hasExpired) this.#loadFsyncMs.clear();
   }
 
   /** Whether fsyncs of this duration come from load, so that moving leaders does not help. */

@@ -29,6 +29,16 @@ Deno.test("slowness that follows the leaders is undone, and then left alone", ()
   assertEquals(after(20, { a: 900 }), "a");
 });
 
+Deno.test("a disk that fails a minute after the load has ended is not excused", () => {
+  const after = machines(3);
+  after(20, { a: 800 });
+  assertEquals(after(60, { b: 800 }), "");
+  after(50, {});
+  assertEquals(after(30, { b: 800 }), "");
+  after(60, {});
+  assertEquals(after(16, { b: 1500 }), "b");
+});
+
 Deno.test("load on two machines does not excuse the slow disk of a third", () => {
   const after = machines(5);
   after(20, { a: 800 });
