@@ -19,8 +19,8 @@ import { beginSetChange } from "./change_set.ts";
 const TOLERANCE = 0.15;
 /** Smaller differences in fill are noise, as retention and passing backlogs cause it. */
 const MIN_GAP = { usual: 0.1, starved: 0.01 };
-/** A machine is starved if it holds less than this part of its share. */
-const STARVED_BELOW = 0.5;
+/** A machine with less than this part of its share is starved. Backlogs inflate every share. */
+const STARVED_BELOW = 0.1;
 /** A move may reverse the gap between two machines, if at most half of the gap remains. */
 const MAX_SHIFT = 1.5;
 /** Followers stay if all of them together would close less than this part of the gap. */

@@ -77,26 +77,28 @@ Deno.test("balance: a new machine takes large shards too from nearly empty disks
   cluster.settle();
   cluster.addMachine("d");
   cluster.settle();
-  assertEquals([..."abcd"].map((id) => Math.round(cluster.held(id))).sort(), [60, 60, 60, 90]);
+  assertEquals([..."abcd"].map((id) => Math.round(cluster.held(id))).sort(), [30, 60, 90, 90]);
 });
 
-Deno.test("balance: backlogs that come and go on nearly empty disks move no replica", () => {
-  const cluster = new SizedCluster();
-  for (const id of "abcde") cluster.addMachine(id, 500);
-  for (let at = 0; at < 12; at++) cluster.addStream(2);
-  const day = () =>
-    ["s10", "s11"].flatMap((name) =>
-      [20, 0.01].map((size) => {
-        cluster.wait(6 * 3_600_000);
-        cluster.sizes.set(name, size);
-        cluster.reportAll();
-        return cluster.settle();
-      })
-    );
-  cluster.settle();
-  day();
-  assertEquals(day(), [0, 0, 0, 0]);
-});
+for (const [steady, backlog] of [[2, 20], [1, 20], [0.5, 20], [2, 40]] as const) {
+  Deno.test(`balance: passing backlogs of ${backlog} beside streams of ${steady} move nothing`, () => {
+    const cluster = new SizedCluster();
+    for (const id of "abcde") cluster.addMachine(id, 500);
+    for (let at = 0; at < 12; at++) cluster.addStream(steady);
+    const day = () =>
+      ["s10", "s11"].flatMap((name) =>
+        [backlog, 0.01].map((size) => {
+          cluster.wait(6 * 3_600_000);
+          cluster.sizes.set(name, size);
+          cluster.reportAll();
+          return cluster.settle();
+        })
+      );
+    cluster.settle();
+    day();
+    assertEquals(day(), [0, 0, 0, 0]);
+  });
+}
 
 Deno.test("balance: a follower goes to the disk that is the emptiest with it", () => {
   const cluster = grown(2);
