@@ -90,6 +90,11 @@ export class DurableGroups {
     }
   }
 
+  /** `tenant/namespace/stream/shard` of each shard whose journal is open. */
+  labels(): string[] {
+    return Array.from(this.open(), ([shard]) => shardLabel(keyOf(shard)));
+  }
+
   /**
    * By stream, the bytes of finished jobs on this broker's shards that retention will never delete
    * because no limit is set.

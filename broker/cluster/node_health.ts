@@ -8,6 +8,7 @@ import type { SlowDisk, SlowLink, Syncs } from "./slowness.ts";
 
 /** Interval between checks of the clock and the disk. */
 export const WATCH_MS = 500;
+const MAX_JOURNAL_SHARDS = 1000;
 
 interface Budget {
   readonly usedBytes: number;
@@ -27,8 +28,8 @@ export interface HealthSources {
   readonly jobMemory?: Budget | undefined;
   readonly keyMemory?: Budget;
   readonly fsyncMode?: FsyncMode;
-  /** Whether a shard's group journal is open. Jobs wait for fsyncs in every `fsyncMode`. */
-  readonly hasJournals?: () => boolean;
+  /** The shards with a group journal, whose jobs wait for fsyncs in every `fsyncMode`. */
+  readonly journalShards?: () => readonly string[];
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
   readonly slowLinks?: () => readonly SlowLink[];
@@ -40,8 +41,6 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
   const endMs = sources.certificateEndMs();
   const caEndMs = sources.caEndMs?.();
   const compact_streams = sources.compactStreams?.() ?? [];
-  const fsync_mode = sources.hasJournals?.() ? undefined : sources.fsyncMode;
-  const slow_fsync_ms = sources.slowDisk?.fsyncMs;
   const slow_links = sources.slowLinks?.() ?? [];
   const [job_memory, key_memory] = [sources.jobMemory, sources.keyMemory].map(useOf);
   return {
@@ -60,10 +59,20 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     ...(compact_streams.length > 0 ? { compact_streams } : {}),
     ...job_memory && { job_memory },
     ...key_memory && { key_memory },
-    ...(fsync_mode === undefined ? {} : { fsync_mode }),
-    ...(slow_fsync_ms === undefined ? {} : { slow_fsync_ms }),
+    ...fsyncReport(sources),
     ...(slow_links.length > 0 ? { slow_links } : {}),
   };
+}
+
+/** What waits for a slow disk. Without a mode, the control plane assumes that everything does. */
+function fsyncReport({ fsyncMode, slowDisk, journalShards }: HealthSources): object {
+  const slow_fsync_ms = slowDisk?.fsyncMs;
+  const mode = fsyncMode === undefined ? {} : { fsync_mode: fsyncMode };
+  if (slow_fsync_ms === undefined) return mode;
+  if (fsyncMode === "on_commit") return { ...mode, slow_fsync_ms };
+  const journal_shards = journalShards?.() ?? [];
+  if (journal_shards.length > MAX_JOURNAL_SHARDS) return { slow_fsync_ms };
+  return { ...mode, slow_fsync_ms, journal_shards };
 }
 
 function useOf(budget: Budget | undefined): object | undefined {

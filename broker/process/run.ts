@@ -269,7 +269,7 @@ async function stopped(
     certificateEndMs: () => certificates.firstToExpire?.endMs,
     caEndMs: () => certificates.caEndMs,
     compactStreams: () => compactStreams(catalog),
-    hasJournals: () => catalog.groups?.open().some(() => true) ?? false,
+    journalShards: () => catalog.groups?.labels() ?? [],
     jobMemory: catalog.groups?.jobs,
     keyMemory: keys,
   };

@@ -97,12 +97,13 @@ export class FleetHealth {
     }));
   }
 
-  /** The brokers that acknowledge a write before its fsync, and whose fsyncs do not hang. */
-  backgroundFsync(nodes: readonly Node[]): Set<string> {
-    return new Set(nodes.flatMap((node) => {
-      const { fsync_mode, slow_fsync_ms = 0 } = this.#of(node)?.report ?? {};
+  /** See `PlacementInput.backgroundFsync`. */
+  backgroundFsync(nodes: readonly Node[]): Map<string, Set<string>> {
+    return new Map(nodes.flatMap((node) => {
+      const { fsync_mode, slow_fsync_ms = 0, journal_shards = [] } = this.#of(node)?.report ?? {};
       const isDeferred = fsync_mode === "periodic" || fsync_mode === "none";
-      return isDeferred && slow_fsync_ms < HUNG_FSYNC_MS ? [node.node_id] : [];
+      if (!isDeferred || slow_fsync_ms >= HUNG_FSYNC_MS) return [];
+      return [[node.node_id, new Set(journal_shards.map((label) => `${label}/stream`))] as const];
     }));
   }
 

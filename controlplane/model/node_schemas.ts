@@ -65,6 +65,8 @@ const Machine = z.object({
   fsync_mode: z.string().max(64).optional(),
   /** The mean duration of recent fsyncs; present only if they are slow. */
   slow_fsync_ms: z.number().min(0).optional(),
+  /** While fsyncs are slow: `tenant/namespace/stream/shard` of those that wait in every mode. */
+  journal_shards: z.array(z.string()).max(1000).readonly().optional(),
   /** The brokers that this broker reaches only with a long delay. */
   slow_links: z.array(z.object({ node_id: z.string().max(1024), delay_ms: z.number().min(0) })).max(
     64,

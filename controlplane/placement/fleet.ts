@@ -8,7 +8,7 @@ import { learnerOf } from "./evidence.ts";
 import type { Impairment, PlacementInput } from "./input.ts";
 import { type MachineLoad, MachineLoads } from "./machine_loads.ts";
 import { nodeHash, score } from "./score.ts";
-import { compareText, type Shard } from "./shard.ts";
+import { compareText, keyText, type Shard } from "./shard.ts";
 
 /**
  * A broker's status for a shard. `draining`: serving, but should hand the shard off; `leaving`:
@@ -95,7 +95,7 @@ export class Fleet {
   /** Cache for `eligible`, keyed by storage requirement and region. */
   readonly #eligibleFor = new Map<string, readonly Broker[]>();
   readonly #lastResorts: ReadonlySet<string>;
-  readonly #backgroundFsync: ReadonlySet<string>;
+  readonly #backgroundFsync: ReadonlyMap<string, ReadonlySet<string>>;
   readonly #bridges: ReadonlySet<string>;
   /** Number of shards each broker will lead, per stream or cache. */
   readonly #ownLeads = new Map<string, Map<string, number>>();
@@ -119,7 +119,7 @@ export class Fleet {
     this.#byId = new Map(all.map((broker) => [broker.id, broker]));
     this.#eligible = all.filter((broker) => broker.availability === "live" && broker.weight > 0);
     this.#lastResorts = lastResorts(input, all);
-    this.#backgroundFsync = input.backgroundFsync ?? new Set();
+    this.#backgroundFsync = input.backgroundFsync ?? new Map();
     this.hasWorkers = new Set(this.#eligible.map(({ machine }) => machine)).size <
       this.#eligible.length;
     this.hasSick = this.#eligible.some(({ id }) => this.isSick(id));
@@ -183,11 +183,12 @@ export class Fleet {
    * Whether the shard's leader has a slow disk for which the shard's writes do not wait. A handover
    * would wait for that disk, and so stop a shard that is fast.
    */
-  outrunsSlowDisk({ assignment, owner }: Shard): boolean {
+  outrunsSlowDisk({ key, assignment, owner }: Shard): boolean {
     if (assignment === undefined || assignment.replicas.length === 0) return false;
     const { leader } = assignment;
-    return owner.durable && !owner.isQuorum && this.#backgroundFsync.has(leader) &&
-      this.#byId.get(leader)?.impairment === "slow" && !this.isLastResort(leader);
+    if (this.#byId.get(leader)?.impairment !== "slow" || this.isLastResort(leader)) return false;
+    const waiting = this.#backgroundFsync.get(leader);
+    return owner.durable && !owner.isQuorum && waiting !== undefined && !waiting.has(keyText(key));
   }
 
   /** Whether a broker has restarted since its drain, and gets only what no other can take. */

@@ -119,8 +119,11 @@ export interface PlacementInput {
   readonly unreached?: ReadonlyMap<string, readonly string[]>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
   readonly impaired?: ReadonlyMap<string, Impairment>;
-  /** Brokers that acknowledge a write before its fsync, and whose fsyncs do not hang. */
-  readonly backgroundFsync?: ReadonlySet<string>;
+  /**
+   * Brokers that acknowledge a write before its fsync, and whose fsyncs do not hang. Each has the
+   * `keyText` of the shards that wait for fsyncs all the same, because they have a group journal.
+   */
+  readonly backgroundFsync?: ReadonlyMap<string, ReadonlySet<string>>;
   /** Brokers that were drained and not activated. One that is live has restarted since. */
   readonly drained?: ReadonlySet<string>;
   /** The disk of each broker that has sent a heartbeat; `null` if it does not report its disk. */

@@ -278,7 +278,7 @@ export class ClusterNode {
       | "certificateEndMs"
       | "caEndMs"
       | "compactStreams"
-      | "hasJournals"
+      | "journalShards"
       | "jobMemory"
       | "keyMemory"
     >,

@@ -43,7 +43,7 @@ Deno.test("a slow broker that fsyncs in the background hands over only Quorum sh
     [...cluster.assignments.values()].filter((each) => each.stream === name && each.leader === "a");
   const before = led("s");
   assert(before.length > 0 && led("quorum").length > 0);
-  cluster.backgroundFsync.add("a");
+  cluster.backgroundFsync.set("a", new Set());
   cluster.impaired.set("a", "slow");
   cluster.settle();
   assertEquals([led("s"), led("quorum")], [before, []]);
@@ -58,7 +58,7 @@ Deno.test("balancing takes no shard from a slow disk for which the shard does no
   cluster.impaired.set("b", "unsteady").set("c", "unsteady");
   cluster.settle();
   cluster.impaired.clear();
-  cluster.backgroundFsync.add("a");
+  cluster.backgroundFsync.set("a", new Set());
   cluster.impaired.set("a", "slow");
   cluster.settle();
   assertEquals(cluster.leads()["a"], 6);

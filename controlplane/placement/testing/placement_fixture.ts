@@ -61,7 +61,7 @@ export class Cluster {
   caches: Cache[] = [];
   readonly drained = new Set<string>();
   readonly impaired = new Map<string, Impairment>();
-  readonly backgroundFsync = new Set<string>();
+  readonly backgroundFsync = new Map<string, Set<string>>();
   readonly nodes = new Map<string, Node>();
   readonly assignments = new Map<string, ShardAssignment>();
   readonly reports = new Map<string, ReplicaReport>();

@@ -139,19 +139,24 @@ export const SCENARIOS: Scenarios = {
       assertLess(writes.slowestMs, 500);
     },
   },
-  "one sick machine: periodic fsyncs are slow, and a Leader queue leaves": {
+  "one sick machine: periodic fsyncs are slow, and a Leader queue leaves the streams behind": {
     profile: { fsync: "periodic", consistency: "Leader" },
     pausesMs: 200_000,
     async run(cluster) {
+      await using writes = await startWrites(cluster);
       const [leader] = await create(cluster, "stream", "mail");
       const queue = (await cluster.connect()).queue("mail");
       await queue.add("x");
       slowDisk(1500)(leader);
-      for (let second = 0; second < 90 && await leads(cluster, leader); second++) {
+      const staysPut = async () => await cluster.leaderOf("mail") === leader;
+      for (let second = 0; second < 90 && await staysPut(); second++) {
         await queue.add("x", { id: `job-${second}` }).catch(() => {});
         await sleep(1000);
       }
-      assert(!await leads(cluster, leader));
+      assert(!await staysPut());
+      assert(await leads(cluster, leader));
+      assertEquals(writes.failed, 0);
+      assertLess(writes.slowestMs, 500);
     },
   },
   "one sick machine: it freezes again and again": oneSick(3, "broker_unsteady", flap),
