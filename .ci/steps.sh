@@ -2,6 +2,7 @@
 # RUN is `gate`, `full` for what `--full` adds, or `named` for a step that runs only by its name.
 # The lanes run side by side, except `quiet`, and their steps in this order. TOOLS has the programs
 # of `tools.sh` that the step needs, or is `-`. Every test file belongs to a step.
+# A step with the tool `bundles` starts its servers from bundles, and any other from the source.
 
 # Conformance files that start no broker, and those that do not depend on TEST_TRANSPORT.
 codec=(tests/conformance/{frames,wire_fuzz,wire_vectors}_test.ts)
@@ -22,12 +23,14 @@ found_faults=(tests/simulation/{service,failed_seeds_test.ts})
 
 step check gate main - deno task check
 step quick gate main - deno task test
-step conformance gate main python deno task test --slow tests/conformance "${codec[@]/#/--ignore=}"
+step conformance gate main python,bundles \
+  deno task test --slow tests/conformance "${codec[@]/#/--ignore=}"
 step readme gate main npm deno task test-readme
 step plain full main - deno task test-plain
-step slow full main python deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
+step slow full main python,bundles \
+  deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
 step installed full main npm,postgres deno task test-installed
-step releases full main npm,python,nats-server,redis-server deno task test-releases
+step releases full main npm,python,nats-server,redis-server,bundles deno task test-releases
 step recipes full main npm deno task test-recipes
 step medusa full main npm,postgres,redis-server deno task test-medusa
 step release full main npm deno task release --dry-run
@@ -38,7 +41,7 @@ step windows named main npm,wine deno task test-windows
 step failover gate clusters - \
   deno task test tests/cluster/replication/faults_test.ts --filter "a lost leader and broken links"
 step formats gate clusters - deno task test tests/formats
-step published-client gate clusters python \
+step published-client gate clusters python,bundles \
   deno task test tests/interop "${third_party[@]/#/--ignore=}"
 step compatibility gate clusters - deno task test --slow tests/compatibility
 step rehearsal gate clusters npm deno task rehearse
@@ -47,17 +50,19 @@ step browser full clusters python,chromium,nginx deno task test tests/browser
 step deploy full clusters npm,helm,promtool deno task test tests/deploy --ignore="$kubernetes"
 step kubernetes full clusters helm,kubectl,etcd,kube-apiserver deno task test "$kubernetes"
 step locks full clusters go deno task test-locks
-step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres deno task test-kafka
+step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres,bundles deno task test-kafka
 step openapi full clusters python,go deno task test-openapi
 step kafka-oracle full clusters javac,mvn deno task compare-kafka
 step bench full clusters python,nats-server,redis-server,postgres deno task bench --smoke
 
 # These miss their deadlines beside a busy lane, so they start when the two lanes above have ended.
-step conformance-tcp full quiet - env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
+step conformance-tcp full quiet bundles \
+  env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
   "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
-step clusters full quiet python \
+step clusters full quiet python,bundles \
   deno task test --slow --clusters=only "${own_steps[@]/#/--ignore=}"
-step interop full quiet npm,python,nats-server,redis-server deno task test "${third_party[@]}"
+step interop full quiet npm,python,nats-server,redis-server,bundles \
+  deno task test "${third_party[@]}"
 step upgrade full quiet python deno task test-upgrade
 
 # The simulations run in virtual time, so they take whatever CPU the other lanes leave idle.

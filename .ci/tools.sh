@@ -34,6 +34,7 @@ at_least() {
 locate_tool() {
   case $1 in
     python) python3 -c 'import venv, ensurepip' 2>/dev/null && command -v python3 ;;
+    bundles) compgen -G "$scratch/bundles" ;;
     postgres) command -v postgres || compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
     npm) at_least 20.16 node --version && command -v npm ;;
     nats-server) at_least 2.11 nats-server --version ;;
@@ -83,6 +84,12 @@ fetch_wine() { echo "Install Wine 10. V8 does not start under Debian 12's Wine 8
 fetch_nats-server() {
   locate_tool go || fetch_go
   GOBIN="$scratch/usr/bin" timeout 600 go install github.com/nats-io/nats-server/v2@v2.15.3
+}
+
+# Each run bundles the servers anew, so that no step starts those of older sources.
+fetch_bundles() {
+  timeout 600 deno run -A tests/support/write_bundles.ts "$scratch/bundles.new" &&
+    mv "$scratch/bundles.new" "$scratch/bundles"
 }
 
 # PostgreSQL is installed without a cluster.

@@ -132,6 +132,16 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
   }
 });
 
+Deno.test("only a step that asks for bundles gets them, and only those of its run", async () => {
+  const script = `${PROJECT}
+    echo 'provide() { :; }' >>.ci/tools.sh
+    echo 'step bundled gate main python,bundles printenv TEST_BUNDLES
+      step source gate main python printenv TEST_BUNDLES' >.ci/steps.sh
+    TEST_BUNDLES=stale .ci/run`;
+  const output = await succeed("bash", ["-c", script, ROOT]);
+  assertMatch(output, /== bundled\n\/.*\/bundles\n[^]*== source\n\n/);
+});
+
 Deno.test("only --resume skips steps, and only those that passed on the same files", async () => {
   const script = `${PROJECT}
     echo 'step good gate main - echo "ok | 3 passed | 0 failed"

@@ -2,6 +2,7 @@
 // limit, and it is stopped by its process id. A process that outlives its test is killed.
 
 import manifest from "../../deno.json" with { type: "json" };
+import { fromBundle } from "./bundles.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { poll, within } from "./poll.ts";
 import { TEST_CONGESTION_CONTROL } from "./test_transport.ts";
@@ -15,7 +16,7 @@ export class ServerFailed extends Error {
 export interface ServerProcessOptions {
   /** Module to run, a path from the root of the repository. */
   readonly module: string;
-  /** Checkout of another release to run the module from. */
+  /** Checkout of another release to run the module from, which is then never a bundle. */
   readonly root?: string | undefined;
   readonly args?: readonly string[];
   /** Extra variables; the caller's `FELIX_*` variables are not inherited. */
@@ -75,7 +76,8 @@ export class ServerProcess implements AsyncDisposable {
     this.#name = module;
     const flags = ["--quiet", ...SERVER_PERMISSIONS];
     if (module === "broker/main.ts") flags.push(...BROKER_V8_FLAGS);
-    const command = [...(plan?.args ?? ["run", ...flags, module, ...args])];
+    const fromSource = plan?.args ?? ["run", ...flags, module, ...args];
+    const command = root === undefined ? fromBundle(module, fromSource) : [...fromSource];
     if ("TEST_MEMORY_PROBE" in env) command.splice(1, 0, ...MEMORY_PROBE);
     this.#child = new Deno.Command(Deno.execPath(), {
       args: command,

@@ -1,6 +1,7 @@
 // Runs a documentation page's shell blocks in order, verbatim, with bash. The line before a block
 // tells where it runs. The calling test replaces only names and ports, in one place.
 
+import { fromBundle } from "../bundles.ts";
 import { REPOSITORY_ROOT } from "../repository.ts";
 import { cleanEnvironment, ServerFailed } from "../server_process.ts";
 
@@ -42,11 +43,16 @@ const SERVERS = {
 /** Installs the `felix` of `root` in `folder`; its servers write their pids to `folder/pids`. */
 export async function installFelix(folder: string, root = REPOSITORY_ROOT): Promise<void> {
   const path = (module: string) => new URL(module, root).pathname;
-  const run = `exec '${Deno.execPath()}' run --quiet --no-check -A --config '${path("deno.json")}'`;
+  const flags = ["--quiet", "--no-check", "-A", `--config=${path("deno.json")}`];
+  const run = (module: string): string => {
+    const fromSource = ["run", ...flags, path(module)];
+    const args = root.href === REPOSITORY_ROOT.href ? fromBundle(module, fromSource) : fromSource;
+    return `exec '${[Deno.execPath(), ...args].join("' '")}' "$@"`;
+  };
   const servers = Object.entries(SERVERS).map(([name, module]) =>
-    `${name}) shift; echo $$ >> '${folder}/pids'; ${run} '${path(module)}' "$@" ;;`
+    `${name}) shift; echo $$ >> '${folder}/pids'; ${run(module)} ;;`
   );
-  const other = `*) ${run} '${path("felix.ts")}' "$@" ;;`;
+  const other = `*) ${run("felix.ts")} ;;`;
   const script = ["#!/bin/sh", 'case "$1" in', ...servers, other, "esac", ""].join("\n");
   await Deno.writeTextFile(`${folder}/felix`, script, { mode: 0o755 });
 }
