@@ -15,6 +15,8 @@ export const MEASURES = {
 
 export type Measure = keyof typeof MEASURES;
 
+export const MEASURE_NAMES = Object.keys(MEASURES) as readonly Measure[];
+
 /** One run of a program on one build. A condition may leave a measure unknown. */
 export type Counts = { readonly [Name in Measure]?: number | undefined } & {
   readonly error?: string;
@@ -25,8 +27,17 @@ export type Try = readonly Counts[];
 
 /** The measures in which the tested build is clearly worse in all of `tries`. */
 export function regressions(tries: readonly Try[]): Measure[] {
-  const measures = Object.keys(MEASURES) as Measure[];
-  return measures.filter((measure) => tries.every((each) => isWorse(measure, each)));
+  return MEASURE_NAMES.filter((measure) => tries.every((each) => isWorse(measure, each)));
+}
+
+/**
+ * A release's counts from a new measurement. Its processes have not run the earlier rows, which the
+ * tested build's memory still holds, so its peaks are at least the stored ones.
+ */
+export function withStoredPeaks(measured: Counts, stored: Counts = {}): Counts {
+  const peaks = (["clientMib", "serverMib"] as const)
+    .filter((measure) => (stored[measure] ?? 0) > (measured[measure] ?? 0));
+  return { ...measured, ...Object.fromEntries(peaks.map((measure) => [measure, stored[measure]])) };
 }
 
 function isWorse(measure: Measure, [tested = {}, ...releases]: Try): boolean {

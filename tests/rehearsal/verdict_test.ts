@@ -1,7 +1,7 @@
 // Which counts of a rehearsal are regressions.
 
 import { assertEquals } from "@std/assert";
-import { regressions } from "./verdict.ts";
+import { regressions, withStoredPeaks } from "./verdict.ts";
 
 const trips = (...counts: number[]) => counts.map((roundTrips) => ({ roundTrips }));
 
@@ -24,4 +24,11 @@ Deno.test("a count must be worse in every try", () => {
 Deno.test("a release that lacks the program, or fails its calls, sets no standard", () => {
   const tested = { failed: 0, storedKb: 3000 };
   assertEquals(regressions([[tested, {}, { failed: 9, storedKb: 0 }]]), []);
+});
+
+Deno.test("a release that is measured again keeps its higher peaks, and no other count", () => {
+  const measured = { roundTrips: 2, clientMib: 30, serverMib: 250 };
+  const stored = { roundTrips: 9, clientMib: 120, serverMib: 200 };
+  assertEquals(withStoredPeaks(measured, stored), { ...measured, clientMib: 120 });
+  assertEquals(withStoredPeaks(measured, undefined), measured);
 });
