@@ -4,7 +4,6 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
-import { environmentFolder } from "../../interop/venv.ts";
 import { run } from "../../support/install.ts";
 import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
@@ -13,6 +12,7 @@ import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { DIFFERENCES } from "./differences.ts";
 import { installClient, unpack } from "./released_client.ts";
 import { isRepeat } from "./repeats.ts";
+import { runMostlyInMemory, runWithPermissions, turnOffSanitizers } from "./suite_run.ts";
 
 const ROOT = REPOSITORY_ROOT.pathname;
 const HANDLERS = "tests/simulation/cluster/scenarios/programs_test.ts";
@@ -21,6 +21,8 @@ const TAKEN = [
   ...["tests/conformance", "tests/support", "tests/vectors", "tests/simulation/cluster/programs"],
   ...[HANDLERS, "tests/interop", "examples", "docs", "README.md", "client/README.md"],
 ];
+/** These start today's servers, so they are not taken from the release. */
+const KEPT = ["tests/support/server_process.ts", "tests/support/memory_broker.ts"];
 /** The examples that need only a broker. */
 const EXAMPLES = "examples/quickstart_*.ts examples/jobs.mjs";
 /** The interop tests that use our client. The others need to run with only one of the clients. */
@@ -31,13 +33,16 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await run(
     ROOT,
     `git ls-files -z --cached --others --exclude-standard -- . ':!tests/conformance' \\
-       ':!tests/interop' ':!examples' |
+       ':!tests/interop' ':!examples' ':!.peers' |
        tar -c --null --ignore-failed-read -T - | tar -x -C '${tree}'
      mkdir -p .peers
      ln -s "$PWD/.peers" '${tree}/.peers'`,
   );
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
+  for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
   if (!hasOwnClient) return;
+  // A leak in a released client cannot be mended, and says nothing about today's servers.
+  await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);
 }
@@ -50,21 +55,6 @@ function filesToRun(tree: string, paths: readonly string[]): string[] {
   const files = all.filter((file) => !isRepeat(file, tree, ROOT)).sort();
   print(`${files.length} of ${all.length} files run; the others are the same as today's`);
   return files;
-}
-
-/** Runs the test files; returns their output, and the names of the tests that fail. */
-async function failuresOf(tree: string, files: readonly string[]) {
-  if (files.length === 0) return { names: [], errors: "" };
-  const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["test", "--no-check", "-A", "--unstable-net", "--parallel", ...files],
-    cwd: tree,
-    env: { NO_COLOR: "1", FELIX_INTEROP_VENV: environmentFolder() },
-  }).output();
-  const output = new TextDecoder().decode(stdout);
-  assert(/^(?:ok \| [1-9]|FAILED \| )/m.test(output), output + new TextDecoder().decode(stderr));
-  const list = /^ FAILURES $([^]*?)^FAILED \|/m.exec(output)?.[1] ?? "";
-  const names = list.split("\n").filter(Boolean).map((line) => line.replace(/ => \S+$/, ""));
-  return { names, errors: /^ ERRORS $([^]*?)^ FAILURES $/m.exec(output)?.[1] ?? "" };
 }
 
 async function runExamples(tree: string): Promise<void> {
@@ -90,7 +80,9 @@ for (const release of released.trim().split("\n").slice(-2)) {
     };
     const testSuite = (suite: string, paths: readonly string[]): void =>
       test(suite, async (tree) => {
-        const { names, errors } = await failuresOf(tree, filesToRun(tree, paths));
+        const runFiles = hasOwnClient ? runWithPermissions : runMostlyInMemory;
+        const { failures, errors } = await runFiles(tree, filesToRun(tree, paths));
+        const names = failures.map((line) => line.replace(/ => \S+$/, ""));
         const expected = DIFFERENCES
           .filter((each) => each.release === release && (each.suite ?? "conformance") === suite)
           .filter((each) => !(each.isInClient && hasOwnClient))
