@@ -28,7 +28,7 @@ export interface HealthSources {
   readonly jobMemory?: Budget | undefined;
   readonly keyMemory?: Budget;
   readonly fsyncMode?: FsyncMode;
-  /** The shards with a group journal, whose jobs wait for fsyncs in every `fsyncMode`. */
+  /** The shards with a group journal, whose checkpoints wait for fsyncs in every `fsyncMode`. */
   readonly journalShards?: () => readonly string[];
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
@@ -67,12 +67,13 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
 /** What waits for a slow disk. Without a mode, the control plane assumes that everything does. */
 function fsyncReport({ fsyncMode, slowDisk, journalShards }: HealthSources): object {
   const slow_fsync_ms = slowDisk?.fsyncMs;
-  const mode = fsyncMode === undefined ? {} : { fsync_mode: fsyncMode };
-  if (slow_fsync_ms === undefined) return mode;
-  if (fsyncMode === "on_commit") return { ...mode, slow_fsync_ms };
-  const journal_shards = journalShards?.() ?? [];
-  if (journal_shards.length > MAX_JOURNAL_SHARDS) return { slow_fsync_ms };
-  return { ...mode, slow_fsync_ms, journal_shards };
+  const slowness = slow_fsync_ms === undefined ? {} : { slow_fsync_ms };
+  if (fsyncMode === undefined) return slowness;
+  const journal_shards = fsyncMode === "on_commit" ? [] : journalShards?.() ?? [];
+  if (journal_shards.length === 0) return { fsync_mode: fsyncMode, ...slowness };
+  // Every broker fetches every report, so the list is sent only while it is needed.
+  const lists = slow_fsync_ms !== undefined && journal_shards.length <= MAX_JOURNAL_SHARDS;
+  return lists ? { fsync_mode: fsyncMode, ...slowness, journal_shards } : slowness;
 }
 
 function useOf(budget: Budget | undefined): object | undefined {

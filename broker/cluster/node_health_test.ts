@@ -18,10 +18,11 @@ function fsyncsOf(fsyncMode: string, fsyncMs: number | undefined, journals: numb
 
 Deno.test("shards with a journal are listed only while background fsyncs are slow", () => {
   assertEquals(fsyncsOf("periodic", 800, 1), ["periodic", ["t/n/mail/0"]]);
-  assertEquals(fsyncsOf("periodic", undefined, 1), ["periodic", undefined]);
+  assertEquals(fsyncsOf("periodic", undefined, 0), ["periodic", undefined]);
   assertEquals(fsyncsOf("on_commit", 800, 1), ["on_commit", undefined]);
 });
 
-Deno.test("a broker with too many journals to list reports no fsync mode", () => {
+Deno.test("a broker that does not list its journals reports no fsync mode", () => {
+  assertEquals(fsyncsOf("periodic", undefined, 1), [undefined, undefined]);
   assertEquals(fsyncsOf("periodic", 800, 1001), [undefined, undefined]);
 });

@@ -58,6 +58,8 @@ export class SickMachines {
   readonly #loadFsyncMs = new Map<string, number>();
   /** When the cause was last found to be load, and how long that verdict holds. */
   #verdict = { atMs: -Infinity, holdsMs: 0 };
+  /** Whether a verdict has ended with its load, since all disks were last fast for `MEMORY_MS`. */
+  #hasLoadEnded = false;
 
   /** Takes the present reports of all machines, by machine id. */
   observe(reports: ReadonlyMap<string, MachineReport>, nowMs: number): void {
@@ -83,13 +85,7 @@ export class SickMachines {
         nowMs - atMs < MEMORY_MS && Math.abs(atMs - this.#outageMs) > OUTAGE_MS
       );
     }
-    const isCalm = this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS);
-    if (isCalm) this.#verdict.holdsMs = 0;
-    const isLoaded = this.#histories.entries().some(([machine, { slowMs }]) =>
-      this.#loadFsyncMs.has(machine) && nowMs - slowMs < RECOVERY_MS
-    );
-    const hasExpired = nowMs - this.#verdict.atMs >= this.#verdict.holdsMs;
-    if (!isLoaded || hasExpired) this.#loadFsyncMs.clear();
+    this.#reviewVerdict(nowMs);
   }
 
   /** Whether fsyncs of this duration come from load, so that moving leaders does not help. */
@@ -104,6 +100,21 @@ export class SickMachines {
     const { failuresMs, suspectedMs, slowUntilMs } = history;
     if (nowMs - suspectedMs < (failuresMs.length - 1) * RECOVERY_MS) return "unsteady";
     return nowMs < slowUntilMs ? "slow" : null;
+  }
+
+  /** Ends the verdict when it expires or the load ends. Load that has come back is in a pause. */
+  #reviewVerdict(nowMs: number): void {
+    if (this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS)) {
+      this.#verdict.holdsMs = 0;
+      this.#hasLoadEnded = false;
+    }
+    if (this.#loadFsyncMs.size === 0) return;
+    const isLoaded = this.#histories.entries().some(([machine, { slowMs }]) =>
+      this.#loadFsyncMs.has(machine) && nowMs - slowMs < RECOVERY_MS
+    );
+    const endsNow = !isLoaded && !this.#hasLoadEnded;
+    if (endsNow) this.#hasLoadEnded = true;
+    if (endsNow || nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs.clear();
   }
 
   #exceedsLoad(machine: string, slowFsyncMs: number): boolean {

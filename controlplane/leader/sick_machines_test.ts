@@ -39,6 +39,20 @@ Deno.test("a disk that fails a minute after the load has ended is not excused", 
   assertEquals(after(16, { b: 1500 }), "b");
 });
 
+Deno.test("load that comes in bursts is tested again after its first pause only", () => {
+  const after = machines(3);
+  const burst = (first: string, second: string): string => {
+    const slow = after(20, { [first]: 800 });
+    after(40, { [second]: 800 });
+    after(90, {});
+    return slow;
+  };
+  assertEquals([burst("a", "b"), burst("b", "a")], ["a", "b"]);
+  assertEquals(Array.from({ length: 6 }, () => burst("a", "a")).join(""), "");
+  after(600, {});
+  assertEquals([burst("a", "b"), burst("b", "a")], ["a", "b"]);
+});
+
 Deno.test("load on two machines does not excuse the slow disk of a third", () => {
   const after = machines(5);
   after(20, { a: 800 });
