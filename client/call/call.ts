@@ -1,6 +1,6 @@
 // The one record of a call that sends requests. Senders report facts: sent, not applied, answered,
-// failed. Only this file turns them into an unknown outcome (spec/client.md §4.1). The invariants
-// C1 to C3 are in client/README.md.
+// failed. Only this file turns them into an unknown outcome (spec/client.md §4.1, which also has
+// the invariants C1 to C3).
 
 import { OutcomeUnknownError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";

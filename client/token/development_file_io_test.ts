@@ -1,6 +1,7 @@
 // Where a program looks for the file of `felix dev` (spec/client.md §17).
 
 import { assertEquals } from "@std/assert";
+import { skippedWithoutRoot } from "../../tests/support/mounts.ts";
 import { REPOSITORY_ROOT } from "../../tests/support/repository.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 
@@ -29,7 +30,7 @@ Deno.test("the nearest development file of the project counts", async () => {
   assertEquals(await foundFrom("a/b", "--allow-read=."), "none");
   await Deno.mkdir(`${path}/other/.git`, { recursive: true });
   assertEquals(await foundFrom("other/src"), "none");
-  if (Deno.uid() !== 0) return;
+  if (skippedWithoutRoot(Deno.uid() !== 0, "a development file of another user")) return;
   await Deno.chown(`${path}/.felix/dev.json`, 65534, null);
   assertEquals(await foundFrom("a/b"), "none");
 });
