@@ -5,7 +5,8 @@ runs:
   steps:
     - uses: actions/setup-node@v4
       with:
-        node-version: 22
+        # The version with which the rehearsal's counts were stored.
+        node-version: 20
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
