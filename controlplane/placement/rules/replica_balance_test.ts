@@ -81,7 +81,7 @@ Deno.test("balance: a new machine takes large shards too from nearly empty disks
 });
 
 for (const [steady, backlog] of [[2, 20], [1, 20], [0.5, 20], [2, 40]] as const) {
-  Deno.test(`balance: passing backlogs of ${backlog} beside streams of ${steady} move nothing`, () => {
+  Deno.test(`balance: backlogs of ${backlog} beside streams of ${steady} move nothing`, () => {
     const cluster = new SizedCluster();
     for (const id of "abcde") cluster.addMachine(id, 500);
     for (let at = 0; at < 12; at++) cluster.addStream(steady);
