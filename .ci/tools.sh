@@ -86,7 +86,7 @@ fetch_nats-server() {
   GOBIN="$scratch/usr/bin" timeout 600 go install github.com/nats-io/nats-server/v2@v2.15.3
 }
 
-# Each run bundles the servers anew, so that no step starts those of older sources.
+# Each run rebuilds the servers' bundles, so that no step starts those of older sources.
 fetch_bundles() {
   timeout 600 deno run -A tests/support/write_bundles.ts "$scratch/bundles.new" &&
     mv "$scratch/bundles.new" "$scratch/bundles"

@@ -41,7 +41,6 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
   if (!hasOwnClient) return;
-  // A leak in a released client cannot be mended, and says nothing about today's servers.
   await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);

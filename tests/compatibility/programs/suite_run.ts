@@ -28,6 +28,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   apos: "'",
 };
 
+/** For a released client, whose leaks cannot be fixed and say nothing about today's servers. */
 export async function turnOffSanitizers(tree: string): Promise<void> {
   const manifest = JSON.parse(await Deno.readTextFile(`${tree}/deno.json`));
   manifest.test = { ...manifest.test, sanitizeOps: false, sanitizeResources: false };
