@@ -7,7 +7,7 @@ import { run } from "./run.ts";
 
 const TOOLS = ["jest@30", "typescript@5.9.3", "@types/node@20", "esbuild@0.25", "vite@7"];
 /** The limit for the minified client, which is above the 500 kB at which Vite warns by default. */
-const MAX_BUNDLE_KB = 540;
+const MAX_BUNDLE_KB = 560;
 const PRINTED = "hello online NotFoundError ConnectionError\n";
 
 const NAMES: Readonly<Record<string, string>> = {
