@@ -8,6 +8,8 @@ import { monotonicMs } from "../runtime/runtime.ts";
 
 /** The most reads in flight for one key. */
 const MAX_READS = 8;
+/** Several reads of a key are in flight only while their values fit into this. */
+const MAX_BYTES = 32 * 1024;
 /** A shorter pause is not worth a timer. */
 const MIN_PAUSE_MS = 2;
 
@@ -31,6 +33,8 @@ class KeyReads {
   #next: Read | null = null;
   #stopTimer: (() => void) | null = null;
   #inFlight = 0;
+  /** Two until a read has shown the size of the value. */
+  #maxReads = 2;
   #startedMs = 0;
   /** How long the latest read took; 0 until one has ended. */
   #tookMs = 0;
@@ -45,8 +49,8 @@ class KeyReads {
   }
 
   #startIfDue(): void {
-    if (this.#next === null || this.#inFlight >= MAX_READS) return;
-    const pauseMs = this.#startedMs + this.#tookMs / MAX_READS - monotonicMs();
+    if (this.#next === null || this.#inFlight >= this.#maxReads) return;
+    const pauseMs = this.#startedMs + this.#tookMs / this.#maxReads - monotonicMs();
     if (this.#inFlight === 0 || pauseMs < MIN_PAUSE_MS) this.#start();
     else this.#stopTimer ??= startTimeout(() => this.#start(), pauseMs);
   }
@@ -60,6 +64,8 @@ class KeyReads {
     microtask(() => this.unsent = null);
     this.get().then((value) => {
       this.#tookMs = monotonicMs() - startedMs;
+      const fitting = Math.floor(MAX_BYTES / (value?.length || 1));
+      this.#maxReads = Math.max(1, Math.min(MAX_READS, fitting));
       next.resolve(value);
       this.#ended();
     }, (error) => {

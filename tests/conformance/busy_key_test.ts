@@ -81,32 +81,33 @@ testInMemory("a lost touch fails no get, and is sent again", async () => {
   assertEquals(await ended, ["ok", "ok", "ok"]);
 });
 
-testInMemory("a lost touch is not sent again after a later write", async () => {
+testInMemory("a lost touch fails no write behind it, and is sent again first", async () => {
   await using far = await startFar();
-  const ended = outcomes([far.cache.touch("k", MINUTE), far.cache.put("k", "new")]);
+  const { cache } = far;
+  const ended = outcomes([cache.touch("k", MINUTE), cache.get("k"), cache.put("k", "new")]);
   await far.lose();
-  assertEquals(await ended, ["unknown", "unknown"]);
-  const entry = await far.cache.entry("k");
+  assertEquals(await ended, ["ok", "ok", "ok"]);
+  const entry = await cache.entry("k");
   assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
 });
 
 for (const durable of [true, false]) {
   const where = durable ? "on a log" : "in memory";
-  testInMemory(`touches travel with the other calls on their key, ${where}`, async () => {
+  testInMemory(`touches travel with the reads of their key, ${where}`, async () => {
     await using far = await startFar(durable);
     const { cache } = far;
+    const request = () => [cache.touch("k", MINUTE), cache.getText("k")];
     const startMs = performance.now();
-    const answers = await Promise.all([
-      cache.touch("k", MINUTE),
-      cache.getText("k"),
-      cache.touch("k", { ttlMs: null }),
+    const early = Promise.all([...request(), ...request()]);
+    const late = Promise.all([
       cache.delete("k").then((value) => value?.length),
-      cache.touch("k", MINUTE),
+      ...request(),
       cache.put("k", "new"),
-      cache.touch("k", MINUTE),
+      ...request(),
     ]);
-    assertEquals(answers, [true, "old", true, 3, false, undefined, true]);
+    assertEquals(await early, [true, "old", true, "old"]);
     assertLessOrEqual(performance.now() - startMs, 1.5 * ROUND_TRIP_MS);
+    assertEquals(await late, [3, false, null, undefined, true, "new"]);
   });
 }
 
@@ -124,6 +125,20 @@ testInMemory("getOrSet hits take about one round trip, with at most eight reads"
   // The reads are spread once the first has shown how long they take.
   const settled = (await Promise.all(calls)).slice(ROUND_TRIP_MS / 5);
   assertLessOrEqual(Math.max(...settled), 1.2 * ROUND_TRIP_MS);
+});
+
+testInMemory("getOrSet downloads a large value once at a time", async () => {
+  await using far = await startFar();
+  await far.cache.put("k", new Uint8Array(20_000));
+  const calls: Promise<unknown>[] = [];
+  const reads: number[] = [];
+  for (let call = 0; call < 400; call++) {
+    calls.push(far.cache.getOrSet("k", () => "loaded"));
+    await sleep(5);
+    reads.push(far.client.metrics().cache.inflight);
+  }
+  await Promise.all(calls);
+  assertEquals([Math.max(...reads), Math.max(...reads.slice(200))], [2, 1]);
 });
 
 testInMemory("getOrSet shares no read that precedes the client's own delete or clear", async () => {

@@ -74,17 +74,22 @@ export const SCENARIOS: Scenarios = {
     profile: { syncMs: 200 },
     async run(cluster) {
       await create(cluster, "cache", "sessions");
-      await using client = await cluster.connect();
+      await using client = await cluster.connect({ limits: { cacheInflight: 4 } });
       const cache = client.cache("sessions");
       await Promise.all([cache.put("session", "v"), cache.put("other", "v")]);
       await cache.touch("session", { ttlMs: null });
       await sleep(1000);
       await cache.get("other");
-      const touched = cache.touch("session", { ttlMs: 60_000 });
-      const startMs = performance.now();
-      await cache.get("other");
-      assertLess(performance.now() - startMs, 90);
-      await touched;
+      const requests = Array.from(
+        { length: 5 },
+        () => Promise.all([cache.get("session"), cache.touch("session", { ttlMs: 60_000 })]),
+      );
+      for (let read = 0; read < 5; read++) {
+        const startMs = performance.now();
+        await cache.get("other");
+        assertLess(performance.now() - startMs, 90);
+      }
+      await Promise.all(requests);
     },
   },
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
