@@ -493,7 +493,10 @@ export class Client implements CreatingClient {
     let stopTimer: (() => void) | undefined;
     const late = new Promise<void>((resolve) => stopTimer = startTimeout(resolve, drainMs));
     const validating = [this.#typedTurns, this.#jobs.turns].flatMap((each) => each.settled() ?? []);
-    if (validating.length > 0) await Promise.race([Promise.all(validating), late]);
+    if (validating.length > 0) {
+      void this.#groups.stopWorkers();
+      await Promise.race([Promise.all(validating), late]);
+    }
     if (this.#beforeClose.size > 0) {
       await Promise.race([Promise.all([...this.#beforeClose].map((flush) => flush())), late]);
     }

@@ -65,12 +65,16 @@ export class Groups {
   async drained(drainMs: number): Promise<void> {
     const stop = backgroundTimeout(() => this.#cancelWaits(), drainMs * TIMEOUT_SHARE);
     try {
-      const stopped = [...this.#workers].map((worker) => worker.stop());
-      await Promise.all([...stopped, this.#pollsEnded()]);
+      await Promise.all([this.stopWorkers(), this.#pollsEnded()]);
       await this.settles.drained();
     } finally {
       stop();
     }
+  }
+
+  /** Lets the workers take no further records, and resolves once they have stopped. */
+  stopWorkers(): Promise<unknown> {
+    return Promise.all([...this.#workers].map((worker) => worker.stop()));
   }
 
   /** Resolves once the broker has ended the abandoned polls, or after a short wait in an outage. */

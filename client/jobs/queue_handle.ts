@@ -4,7 +4,7 @@
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { priorityOf, requestedPriority } from "@felix/wire/internal";
 import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
-import { NotFoundError } from "../errors/classes.ts";
+import { NotFoundError, TimeoutError } from "../errors/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { GroupWorker } from "../groups/worker/worker_types.ts";
 import * as known from "../internal/known_options.ts";
@@ -449,27 +449,29 @@ export class FelixQueue<Data, Result, Input = Data>
     const keys = jobs.flatMap(({ key }) => textOf(key, "key", operation) ?? []);
     const earlier = turns.before(route, keys);
     if (checked === null && earlier === null) return add();
-    // No default timeout applies, because the validation of a large `addMany` has none either.
-    const ready = Promise.resolve(checked).then(() =>
-      earlier && guarded(operation, options, Infinity, (guard) => guard.wait(earlier))
-    );
-    const lapse = checked && keys.length > 0 ? this.#lapse(operation, options, checked) : undefined;
-    return turns.run(route, keys, ready, add, lapse);
+    const valid = Promise.all([checked, earlier && this.#awaitTurn(operation, options, earlier)]);
+    // No timeout applies, because the validation of a large `addMany` may take any time.
+    const { signal } = options;
+    const ready = signal
+      ? guarded(operation, { signal }, Infinity, (guard) => guard.wait(valid))
+      : valid;
+    return turns.run(route, keys, ready, add);
   }
 
-  /** Rejects if a validation outlasts its call's timeout or signal, which ends its turn. */
-  async #lapse(operation: string, options: CallOptions, checked: Promise<void>): Promise<void> {
+  /** Waits for the `earlier` adds, but at most for the call's timeout. */
+  async #awaitTurn(
+    operation: string,
+    options: CallOptions,
+    earlier: Promise<unknown>,
+  ): Promise<void> {
     const { settings, hooks } = this.#core;
-    const ended = checked.catch(() => {});
     try {
-      await guarded(operation, options, settings.requestTimeoutMs, (guard) => guard.wait(ended));
+      await guarded(operation, options, settings.requestTimeoutMs, (guard) => guard.wait(earlier));
     } catch (error) {
-      if (!options.signal?.aborted) {
-        hooks.optionNames.warnOnce(
-          `a schema outlasted the timeout of ${operation}, so later jobs with its key overtake it`,
-        );
-      }
-      throw error;
+      if (options.signal?.aborted || !(error instanceof TimeoutError)) throw error;
+      hooks.optionNames.warnOnce(
+        `a schema outlasted the timeout of ${operation}, so jobs with one key can lose their order`,
+      );
     }
   }
 

@@ -4,6 +4,7 @@ import { type FelixClient, InvalidArgumentError, type StreamGroupOptions } from 
 import type { BatchGroupHandle, GroupHandle } from "@felix/client";
 import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
+import { testInMemory } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { captureWarnings } from "../support/warnings.ts";
@@ -209,12 +210,13 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
   },
 
   async "neither a timeout nor a stop is followed by a half"(open, client) {
-    for (const cause of ["timeout", "stop"]) {
+    for (const cause of ["timeout", "fetch", "stop"]) {
       const group = client.group("events", `${open({}).name}-${cause}`);
       let calls = 0;
       await using member = group.consumeBatch(async () => {
         calls++;
         if (cause === "timeout") await new Promise(() => {});
+        if (cause === "fetch") throw new DOMException("too late", "TimeoutError");
         if (calls === 2) void member.stop();
         await sleep(1);
         throw new Error("down");
@@ -257,6 +259,21 @@ Deno.test("runs and batches", async (test) => {
     const open: Open = (options = BY_SHARD) => client.group("events", `view-${at}`, options);
     await test.step(name, () => run(open, client));
   }
+});
+
+testInMemory("halving gives up once the calls have failed for 30 seconds", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  await client.stream("events").publishBatch(ALL.map(String));
+  const group = client.group("events", "view");
+  let calls = 0;
+  await using _member = group.consumeBatch(async () => {
+    calls++;
+    await sleep(12_000);
+    throw new Error("down");
+  }, { ...QUICK, retry: { baseMs: 0, maxAttempts: 2 }, size: COUNT, lingerMs: 3_600_000 });
+  await sleep(60_000);
+  assertEquals([calls, (await group.deadLetters()).length], [1 + 3, COUNT]);
 });
 
 Deno.test("rejected outcomes of a batch count as successes, with one warning", async () => {

@@ -250,8 +250,7 @@ Deno.test("adds that share a key keep their order, and others do not wait", asyn
   const key = "7";
   const first = queue.addMany([{ data: 1, key: 7 }, { data: 2, key: "b" }]);
   await assertRejects(() => queue.add(13, { key }), InvalidArgumentError);
-  const late = await assertRejects(() => queue.add(0, { key, timeoutMs: 20 }), FelixError);
-  assertEquals(late.code, "timeout");
+  await assertRejects(() => queue.add(0, { key, signal: AbortSignal.timeout(20) }));
   const later = [queue.add(3, { key }), client.queue("events").add(4, { key })];
   await queue.add(5);
   await queue.add(6, { key: "c" });
@@ -261,7 +260,7 @@ Deno.test("adds that share a key keep their order, and others do not wait", asyn
   assertEquals(records.map((record) => record.json()), [5, 6, 1, 2, 3, 4]);
 });
 
-Deno.test("a validation that outlasts its timeout or signal holds back no later add", async () => {
+Deno.test("a validation that does not end fails no later add, and holds back only one", async () => {
   using warnings = captureWarnings(/outlasted/);
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
@@ -270,14 +269,32 @@ Deno.test("a validation that outlasts its timeout or signal holds back no later 
     schema: z.number().refine(async (n) => n > 0 || await promise),
   });
   const abort = new AbortController();
-  const slow = queue.add(0, { key: "k", timeoutMs: 2000 });
   const aborted = assertRejects(() => queue.add(-1, { key: "k", signal: abort.signal }));
   abort.abort();
-  await queue.add(1, { key: "k" });
+  await Promise.all([aborted, queue.add(1, { key: "k" })]);
+  assertEquals(warnings.texts, []);
+  const slow = queue.add(0, { key: "k" });
+  await Promise.all([
+    queue.add(2, { key: "k", timeoutMs: 2000 }),
+    queue.add(3, { key: "k", timeoutMs: 3_600_000 }),
+  ]);
   resolve(true);
-  await Promise.all([slow, aborted]);
+  await slow;
   const { records } = await client.stream("events").read();
-  assertEquals([records.map((record) => record.json()), warnings.texts.length], [[1, 0], 1]);
+  assertEquals([records.map((record) => record.json()), warnings.texts.length], [[1, 2, 3, 0], 1]);
+});
+
+Deno.test("workers start no job while close waits for a validation", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events", { schema: slowSchema });
+  await queue.addMany(Array.from({ length: 100 }, () => ({ data: { n: 0 } })));
+  let started = 0;
+  queue.work(() => (started++, sleep(20)), { concurrency: 1 });
+  await poll(() => started > 0);
+  const before = started;
+  await Promise.all([queue.add({ n: 500 }), client.close()]);
+  assertEquals(started, before);
 });
 
 Deno.test("close waits for the adds that are being validated", async () => {

@@ -2,8 +2,8 @@
 // (spec/client.md §11.2). Rule: in an ordered group, a batch succeeds or fails whole. In any
 // other group, a failed last attempt is halved, so that a bad record does not kill its batch.
 
-import { TimeoutError } from "../../errors/classes.ts";
 import { isError } from "../../internal/realm.ts";
+import { monotonicMs } from "../../runtime/runtime.ts";
 import type { HeldClaim } from "../claim_types.ts";
 import { outcomesIn, type Queued, release } from "./batch_gate.ts";
 import type { Handler } from "./record_runner.ts";
@@ -14,6 +14,8 @@ import type { BatchRecord } from "./worker_types.ts";
  * isolate one record of the largest batch.
  */
 const MAX_FAILURES = 20;
+/** Halving also ends once the calls have failed for this long, since other records wait for it. */
+const MAX_FAILING_MS = 30_000;
 
 /** What a worker of `consumeBatch` runs its batches with. */
 export interface BatchConsumer {
@@ -38,6 +40,7 @@ export async function runBatch(consumer: BatchConsumer, batch: readonly Queued[]
     !claim.isOrdered && claim.attempts > 1 &&
     (claim.isLast === true || claim.attempts >= consumer.maxAttempts);
   let failures = 0;
+  let failingSinceMs = monotonicMs();
   const mayRunAgain = ({ held }: Queued): boolean =>
     failures < MAX_FAILURES && held.state === "running" && !held.isStopping &&
     held.interruption === undefined;
@@ -45,8 +48,9 @@ export async function runBatch(consumer: BatchConsumer, batch: readonly Queued[]
   const run = async (part: readonly Queued[]): Promise<void> => {
     const { hasThrown, hasTimedOut, settle } = await callHandler(consumer, part);
     failures = hasThrown ? failures + 1 : 0;
-    // The handler may still be running, and further calls would pile up beside it.
-    if (hasTimedOut) failures = MAX_FAILURES;
+    if (!hasThrown) failingSinceMs = monotonicMs();
+    // After a timeout the handler may still be running, and further calls would pile up beside it.
+    if (hasTimedOut || monotonicMs() - failingSinceMs > MAX_FAILING_MS) failures = MAX_FAILURES;
     /** Returns the claims that pass `test`; the others get the outcome of this call. */
     const keep = (claims: readonly Queued[], test: (each: Queued) => boolean): Queued[] => {
       const kept: Queued[] = [];
@@ -95,7 +99,7 @@ async function callHandler(
     }
   } catch (error) {
     hasThrown = true;
-    hasTimedOut = error instanceof TimeoutError;
+    hasTimedOut = isError(error) && error.name === "TimeoutError";
     for (const each of batch) errors.set(each, error);
   }
   // If one claim was lost, the handler may have stopped before the other records.
