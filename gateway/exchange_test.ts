@@ -13,7 +13,6 @@ Deno.test("a result above its limit is read again only near exhaustion", async (
     const exchange = new Exchange(request, new EventEmitter() as ServerResponse, {
       isNearExhaustion,
       charge: (bytes) => chargedBytes += bytes,
-      moved() {},
       admit: async (_, fetch) => await fetch(10) || await fetch(Infinity),
       close() {},
     });

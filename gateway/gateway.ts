@@ -14,10 +14,10 @@ import { openApiDocument } from "./openapi.ts";
 import type { GatewayOptions } from "./options.ts";
 import { challengeOf, describe, invalid, Problem, problemReply } from "./problem.ts";
 import { json, lengthOf, NO_CONTENT, type Reply } from "./reply.ts";
-import { bodyOf, queryOf, type Route } from "./route.ts";
+import { bodyOf, queryOf, readReply, type Route } from "./route.ts";
 import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
-import { SmallCaches } from "./small_caches.ts";
+import { SmallSources } from "./small_sources.ts";
 
 const SWEEP_MS = 1000;
 /**
@@ -68,7 +68,7 @@ export class Gateway {
    * Caches each connection's last routing result; producers and workers repeat one request line.
    */
   readonly #lastMatch = new WeakMap<Link, Match>();
-  readonly #smallCaches = new SmallCaches();
+  readonly #smallSources = new SmallSources();
   #document: Reply | undefined;
   #isDraining = false;
 
@@ -277,11 +277,11 @@ export class Gateway {
       header,
       signal,
       exchange,
-      smallCaches: this.#smallCaches,
+      smallSources: this.#smallSources,
     };
     if (!route.readsPayloads) return await route.handle(call);
-    const expectedBytes = await route.expectedBytes?.(call) || null;
-    return await exchange.read(expectedBytes, () => route.handle(call), lengthOf);
+    const localBytes = await route.expectedBytes?.(call) ?? null;
+    return await readReply(call, route.id, localBytes, () => route.handle(call));
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {

@@ -25,7 +25,6 @@ const MAX_PIPELINED = 16;
 const UNCOUNTED: ConnectionMemory = {
   isNearExhaustion: false,
   charge() {},
-  moved() {},
   admit: (_, fetch) => fetch(Infinity),
   close() {},
 };
@@ -179,7 +178,6 @@ export class Link extends Duplex {
     this.#writeDueMs = performance.now() + TRANSFER_MS;
     this.#socket?.write(chunk, encoding, (error) => {
       this.#writeDueMs = Infinity;
-      this.memory.moved();
       done(error);
     });
   }

@@ -21,8 +21,11 @@ export interface CallerRules {
   takeConnection(): (() => void) | string;
   /** The size of a cached value; 0 if there is none, `null` if this broker cannot tell. */
   valueBytes?(namespace: string, cache: string, key: string): number | null;
-  /** The memory that a page takes if it begins with a large record; otherwise or if unknown, 0. */
-  largePageBytes?(namespace: string, stream: string, page: PageStart): Promise<number>;
+  /**
+   * The memory that a page takes if it begins with a large record, and otherwise 0; `null` if this
+   * broker does not lead the shard.
+   */
+  largePageBytes?(namespace: string, stream: string, page: PageStart): Promise<number | null>;
 }
 
 /** Where a page begins. Without `from`, at the oldest record. */
@@ -37,8 +40,6 @@ export interface ConnectionMemory {
   readonly isNearExhaustion: boolean;
   /** Counts bytes that the socket has yet to take; negative once it has taken them. */
   charge(bytes: number): void;
-  /** Notes that the socket has taken bytes. */
-  moved(): void;
   /**
    * Runs a read of about `bytes`, or with `null` of unknown size, in its turn. `fetch` resolves to
    * whether it has kept its result; if not, it is called again. Near exhaustion it must keep none

@@ -8,7 +8,7 @@ import { test } from "../tests/scripted/virtual_time.ts";
 import { describe } from "./problem.ts";
 import { bodyOf, queryOf } from "./route.ts";
 import { ROUTES } from "./routes/all.ts";
-import { SmallCaches } from "./small_caches.ts";
+import { SmallSources } from "./small_sources.ts";
 
 const PARAMS = {
   ...{ stream: "orders", queue: "orders", cache: "sessions", key: "k", id: "j", name: "n" },
@@ -53,7 +53,7 @@ const REQUEST = {
   namesLogs: true,
   hasJobTerms: true,
   rules: null,
-  smallCaches: new SmallCaches(),
+  smallSources: new SmallSources(),
   exchange: { read: <Result>(_: unknown, read: () => Promise<Result>) => read() },
   currentRules: () => Promise.resolve(null),
   header: () => undefined,

@@ -4,10 +4,10 @@ import type { FelixClient, NamespaceView } from "@felix/client";
 import { z } from "zod";
 import { parseBody } from "./content.ts";
 import type { Exchange } from "./exchange.ts";
-import type { SmallCaches } from "./small_caches.ts";
+import type { SmallSources } from "./small_sources.ts";
 import type { CallerRules } from "./options.ts";
 import { invalid } from "./problem.ts";
-import type { Reply } from "./reply.ts";
+import { lengthOf, type Reply } from "./reply.ts";
 
 /** Maximum long-poll time; below the 60 s default timeout of proxies. */
 const MAX_WAIT_MS = 55_000;
@@ -28,7 +28,7 @@ export interface Call<Query = unknown, Body = unknown> {
   readonly hasJobTerms: boolean;
   /** Admits the reads of a handler whose route lacks `readsPayloads`. */
   readonly exchange: Pick<Exchange, "read">;
-  readonly smallCaches: SmallCaches;
+  readonly smallSources: SmallSources;
   /** The hosting broker's rules for the token that the caller's client connected with. */
   readonly rules: CallerRules | null;
   /** The hosting broker's rules for the caller's current token, if it has any. */
@@ -64,8 +64,8 @@ export interface Route<Query = unknown, Body = unknown> {
    * memory, and may be called twice. It holds that memory while it runs, so it must not long-poll.
    */
   readonly readsPayloads?: true;
-  /** With `readsPayloads`: the memory that the handler takes; 0 or `undefined` if unknown. */
-  expectedBytes?(call: Call<Query, Body>): Promise<number> | undefined;
+  /** With `readsPayloads`: the `localBytes` of `readReply`. Default: `null`. */
+  expectedBytes?(call: Call<Query, Body>): Promise<number | null> | undefined;
   /** If set, a request with `Idempotency-Key` is refused, with this advice in the error. */
   readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;
@@ -161,4 +161,22 @@ function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string):
     ? '; to select records by key, give a filter in "subject"'
     : "";
   throw invalid(`${[part, ...path].join(".")}: ${message}`.slice(0, 500) + hint);
+}
+
+/**
+ * Builds a reply of unknown size once there is memory for it. `localBytes` is what it takes if this
+ * broker has the shard, or 0 if that is unknown, and `null` if another may have it.
+ * @throws {Problem}
+ */
+export function readReply(
+  { exchange, smallSources, params, query }: Call,
+  routeId: string,
+  localBytes: number | null,
+  read: () => Promise<Reply>,
+): Promise<Reply> {
+  if (localBytes !== null) return exchange.read(localBytes || null, read, lengthOf);
+  const { namespace, limit, last } = query as Partial<Record<string, string | number>>;
+  const source = [routeId, namespace, params["stream"] ?? params["queue"], limit, last].join("/");
+  const sizeOf = (reply: Reply): number => smallSources.note(source, lengthOf(reply));
+  return exchange.read(smallSources.expectedBytes(source), read, sizeOf);
 }

@@ -275,7 +275,6 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.#socket.write(chunks, () => {
       if (this.#state === "closed") return;
       this.#writeDueMs = Infinity;
-      this.memory.moved();
       this.#count(chunks, -1);
       this.readAhead.start();
       this.#flush();

@@ -1,6 +1,7 @@
 // The send memory of one HTTP or Kafka connection (spec/operations.md §3.15). These protocols can
 // tell a client to ask again. Rule: near exhaustion no large read starts, and a read that has not
-// started in time is given up.
+// started in time is given up. That limits their memory, so others need not wait for a slow reader:
+// it reports no progress, and soon counts as stalled.
 
 import { MAX_PAGE_BYTES } from "../core/mod.ts";
 import { emptyHold, type Hold, LARGE_BYTES, SendAccount, SMALL_BYTES } from "./send_memory.ts";
@@ -35,11 +36,6 @@ export class ResponseMemory {
     if (this.#isClosed) return;
     this.#bytes += bytes;
     this.#sending.resize(this.#hold, this.#bytes);
-  }
-
-  /** Notes that the socket has taken bytes. */
-  moved(): void {
-    this.#sending.moved(this.#hold);
   }
 
   /**

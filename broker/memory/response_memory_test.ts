@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { VirtualClock } from "../../tests/support/virtual_clock.ts";
 import { ResponseMemory } from "./response_memory.ts";
-import { SendMemory, SMALL_BYTES } from "./send_memory.ts";
+import { emptyHold, SendAccount, SendMemory, SMALL_BYTES } from "./send_memory.ts";
 
 const MIB = 2 ** 20;
 const WAIT_MS = 10_000;
@@ -17,9 +17,10 @@ function sceneOf(unsentMib: number, isNearExhaustion: boolean) {
   });
   sending.budgetBytes = 4 * MIB;
   const open = () => new ResponseMemory(sending, WAIT_MS);
-  const holder = open();
-  holder.charge(unsentMib * MIB);
-  const moving = setInterval(() => holder.moved(), 100);
+  const holder = emptyHold(new SendAccount());
+  const hold = (mib: number) => sending.resize(holder, mib * MIB);
+  hold(unsentMib);
+  const moving = setInterval(() => sending.moved(holder), 100);
   const limits: number[] = [];
   const read = (expected: number | null, bytes: number, memory = open()) =>
     memory.admit(expected, (limitBytes) => {
@@ -31,7 +32,7 @@ function sceneOf(unsentMib: number, isNearExhaustion: boolean) {
     stall();
     sending.close();
   };
-  return { sending, open, holder, limits, read, stall, [Symbol.dispose]: end };
+  return { sending, open, hold, limits, read, stall, [Symbol.dispose]: end };
 }
 
 Deno.test("a read that can be refused has room until near exhaustion", async () => {
@@ -56,7 +57,7 @@ for (const isStalled of [false, true]) {
     assertEquals(Math.floor((performance.now() - startMs) / 1000), WAIT_MS / 1000);
     assertEquals(scene.sending.usedBytes, 20 * MIB);
 
-    scene.holder.close();
+    scene.hold(0);
     await pass(1000);
     assertEquals(scene.limits, [SMALL_BYTES, SMALL_BYTES, SMALL_BYTES]);
     assertEquals(scene.sending.usedBytes, 0);
@@ -78,7 +79,7 @@ Deno.test("a waiting read starts when memory is freed, unless its connection end
   await pass(3000);
   ended.close();
   ended.charge(MIB);
-  scene.holder.charge(-20 * MIB);
+  scene.hold(0);
   assertEquals(await Promise.all(reads), [false, true]);
   assertEquals([scene.limits, scene.sending.usedBytes], [[Infinity], 0]);
 });
@@ -91,12 +92,21 @@ Deno.test("a read is given up only near exhaustion, or after its longest wait", 
   const limited = new ResponseMemory(scene.sending, WAIT_MS, 2 * WAIT_MS);
   assertEquals(await scene.read(MIB, MIB, limited), false);
   assertEquals(Math.floor((performance.now() - startMs) / WAIT_MS), 2);
-  scene.holder.charge(-6 * MIB);
+  scene.hold(0);
   assertEquals(await patient, true);
 
-  scene.holder.charge(6 * MIB);
+  scene.hold(6);
   const refused = scene.read(MIB, MIB);
   await pass(2 * WAIT_MS);
-  scene.holder.charge(14 * MIB);
+  scene.hold(20);
   assertEquals(await refused, false);
+});
+
+Deno.test("an unsent response delays a native read for a second at most", async () => {
+  using _clock = new VirtualClock();
+  using scene = sceneOf(0, false);
+  scene.open().charge(6 * MIB);
+  const startMs = performance.now();
+  await scene.sending.run(emptyHold(new SendAccount()), { bytes: MIB, read: async () => {} });
+  assertEquals(Math.round((performance.now() - startMs) / 1000), 1);
 });

@@ -30,14 +30,15 @@ function entryOf({ felix, params }: Call): [cache: VersionedCache, key: string] 
 function readEntry(call: Call): ReturnType<VersionedCache["entry"]> {
   const [cache, key] = entryOf(call);
   const { namespace = "default" } = call.query as { namespace?: string };
-  const { rules, smallCaches, params } = call;
+  const { rules, smallSources, params } = call;
   const name = `${namespace}/${params["cache"]}`;
   const bytes = rules?.valueBytes?.(namespace, params["cache"]!, key) ??
-    (smallCaches.has(name) ? 0 : null);
-  return call.exchange.read(bytes, () => cache.entry(key), (entry) => {
-    if (entry !== null) smallCaches.note(name, entry.value.length);
-    return entry?.value.length ?? 0;
-  });
+    smallSources.expectedBytes(name);
+  return call.exchange.read(
+    bytes,
+    () => cache.entry(key),
+    (entry) => entry === null ? 0 : smallSources.note(name, entry.value.length),
+  );
 }
 
 function changed(): never {

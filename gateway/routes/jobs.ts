@@ -20,9 +20,9 @@ import {
   textOf,
 } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
-import { json, JsonText, lengthOf, NO_CONTENT, stringify } from "../reply.ts";
+import { json, JsonText, NO_CONTENT, stringify } from "../reply.ts";
 import { type Call, CALL_NAMES, FLAG, integer, query, type Route, route } from "../route.ts";
-import { WAIT_MS, WHOLE } from "../route.ts";
+import { readReply, WAIT_MS, WHOLE } from "../route.ts";
 
 const JOBS = "/v1/queues/{queue}/jobs";
 const MAX_JOBS = 1000;
@@ -226,7 +226,7 @@ const get = route({
     }
     const read = async () => json(200, jobOf(await job.info() ?? unknownJob(job.id), encoding));
     // Only now, so that an idle long poll holds no memory.
-    return await call.exchange.read(null, read, lengthOf);
+    return await readReply(call, "getJob", null, read);
   },
 });
 

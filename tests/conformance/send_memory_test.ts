@@ -208,19 +208,23 @@ testInMemory("an idle stream keeps no buffer of its last large frame", async () 
   assertLess(heldBytes() - before, 8 * MIB);
 });
 
-testInMemory("without room, the page of a backup waits for its turn", async () => {
+testInMemory("without room, a backup continues with smaller pages", async () => {
   using _memory = resident(100);
   await using broker = await DevBroker.start({ durable: true, env: SMALL });
   await using client = await connectTo(broker);
   await using raw = await RawConnection.connect(broker);
-  await client.stream("events").publish(new Uint8Array(MIB));
+  await client.stream("events").publishBatch(Array(20).fill(new Uint8Array(100_000)));
   const token = await broker.mintToken(["rbac.policy.manage:cluster:*"]);
   const { stream } = await raw.authenticated(undefined, token);
   const shard = { kind: "stream", ...SCOPE, name: "events", shard: 0 };
   await stream.ask({ type: "deno.backup_open", shard, held: [] });
   await stallLargeGet(broker, raw);
 
-  await stream.send(json({ type: "deno.backup_read" }));
-  assertLess(MIB, (await stream.frame()).payload.length);
-  assertEquals(await broker.metric(MEASURES, 'measure="wait"'), 1);
+  const startMs = performance.now();
+  for (let page = 0; page < 3; page++) {
+    await stream.send(json({ type: "deno.backup_read" }));
+    const { length } = (await stream.frame()).payload;
+    assert(length > 0.4 * MIB && length < 0.6 * MIB, `a page of ${length} bytes`);
+  }
+  assertLess(performance.now() - startMs, 500);
 });

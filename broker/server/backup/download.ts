@@ -53,10 +53,10 @@ export class Download {
   /**
    * Returns a function that writes the next page's frame, or an `ok` message after the last page.
    */
-  async read(): Promise<Message | ((out: ByteWriter) => void)> {
+  async read(pageBytes: number): Promise<Message | ((out: ByteWriter) => void)> {
     const snapshot = this.#snapshots.values().find(({ position, next }) => position < next);
     if (snapshot === undefined) return { type: "ok" };
-    const { bytes, next, fingerprint } = await snapshot.read(PAGE_BYTES);
+    const { bytes, next, fingerprint } = await snapshot.read(pageBytes);
     return (out) => {
       writeFrameHeader(out, FLAG_LOG_BYTES, PAGE_HEADER_BYTES + bytes.length);
       out.u64n(next);

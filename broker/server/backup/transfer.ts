@@ -73,9 +73,9 @@ export class Transfer {
   }
 
   /** Serves one frame; resolves to whether the stream continues. Never rejects. */
-  serve(frame: Frame): Promise<boolean> {
+  serve(frame: Frame, pageBytes = PAGE_BYTES): Promise<boolean> {
     clearTimeout(this.#idleTimer);
-    this.#working = this.#serve(frame)
+    this.#working = this.#serve(frame, pageBytes)
       .catch((error) =>
         error instanceof WireError
           ? { code: "invalid_request", message: `malformed request: ${error.message}` } as const
@@ -106,7 +106,7 @@ export class Transfer {
     else this.#onIdle(IDLE);
   };
 
-  async #serve({ flags, payload }: Frame): Promise<Refusal | null> {
+  async #serve({ flags, payload }: Frame, pageBytes: number): Promise<Refusal | null> {
     const context = this.#context;
     const shard = this.#shard;
     if (this.#client.grants.managesCluster !== true) return FORBIDDEN;
@@ -118,7 +118,7 @@ export class Transfer {
     }
     const request = decodeRequest(payload);
     if (shard instanceof Download && request.type === "deno.backup_read") {
-      return this.#respond(await shard.read());
+      return this.#respond(await shard.read(pageBytes));
     }
     if (shard instanceof Upload && request.type === "deno.restore_log") {
       return await shard.begin(request.log);

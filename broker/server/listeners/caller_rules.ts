@@ -49,7 +49,7 @@ export async function callerRules(
     async largePageBytes(namespace, name, { shard: index, from }) {
       const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
       const mayRead = grants.allows("stream.read", `stream:${objectPath(tenant, namespace, name)}`);
-      if (!mayRead || !shard?.active || shard.log === null) return 0;
+      if (!mayRead || !shard?.active || shard.log === null) return null;
       // The read itself reports any error.
       const bytes = await shard.log.sizeIfAbove(from ?? shard.base, SMALL_BYTES).catch(() => 0);
       return PAGE_COPIES * Math.min(bytes, MAX_RECORD_BYTES);
