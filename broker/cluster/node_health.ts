@@ -1,10 +1,10 @@
 // The machine health that a broker reports with each heartbeat (spec/controlplane.md §7.8). A
 // change that affects placement is sent at once.
 
-import type { FsyncMode, ReserveStatus } from "@felix/storage";
+import type { FsyncMode, ReserveStatus, StorageCounters } from "@felix/storage";
 import type { CompactStream } from "../catalog/compact_streams.ts";
 import type { ClusterClock } from "./cluster_clock.ts";
-import type { SlowDisk, SlowLink, Syncs } from "./slowness.ts";
+import type { DiskUse, SlowDisk, SlowLink, Syncs } from "./slowness.ts";
 
 /** Interval between checks of the clock and the disk. */
 export const WATCH_MS = 500;
@@ -32,6 +32,8 @@ export interface HealthSources {
   readonly journalShards?: () => readonly string[];
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
+  readonly storageCounters?: Pick<StorageCounters, "diskWaits"> | undefined;
+  readonly diskUse?: DiskUse;
   readonly slowLinks?: () => readonly SlowLink[];
 }
 
@@ -65,10 +67,10 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
 }
 
 /** What waits for a slow disk. Without a mode, the control plane assumes that everything does. */
-function fsyncReport({ fsyncMode, slowDisk, journalShards }: HealthSources): object {
+function fsyncReport({ fsyncMode, slowDisk, diskUse, journalShards }: HealthSources): object {
   const slow_fsync_ms = slowDisk?.fsyncMs;
   const slowness = slow_fsync_ms === undefined ? {} : { slow_fsync_ms };
-  if (fsyncMode === undefined) return slowness;
+  if (fsyncMode === undefined || (fsyncMode !== "on_commit" && diskUse?.isRecent)) return slowness;
   const journal_shards = fsyncMode === "on_commit" ? [] : journalShards?.() ?? [];
   if (journal_shards.length === 0) return { fsync_mode: fsyncMode, ...slowness };
   // Every broker fetches every report, so the list is sent only while it is needed.
@@ -86,7 +88,7 @@ function useOf(budget: Budget | undefined): object | undefined {
  * heartbeat should be sent immediately.
  */
 export async function watchHealth(
-  { clock, disk, syncs, slowDisk }: HealthSources,
+  { clock, disk, syncs, slowDisk, storageCounters, diskUse }: HealthSources,
   sendHeartbeat: () => void,
   sleep: (ms: number, signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
@@ -95,6 +97,7 @@ export async function watchHealth(
   for (let reported = ""; !signal.aborted; await sleep(WATCH_MS, signal)) {
     clock.check();
     if (syncs !== undefined) slowDisk?.sample(syncs);
+    diskUse?.sample(storageCounters?.diskWaits ?? 0);
     const current = `${clock.state} ${disk()?.isLow}`;
     if (current !== reported || clock.needsComparison) sendHeartbeat();
     reported = current;

@@ -5,6 +5,8 @@
 const SLOW_MS = 500;
 /** Samples that are retained, and how many of them must have found an fsync running. */
 const DISK_SAMPLES = { retained: 40, busy: 8 };
+/** How long a segment roll or a slow read is expected to recur. */
+const DISK_USE_MS = 600_000;
 /** A link is slow once its delay has been high for this long, until samples stop for as long. */
 const LINK_MS = 5000;
 /** The control plane accepts this many links in a report. */
@@ -35,6 +37,24 @@ export class SlowDisk {
     const last = this.#samples.at(-1)!;
     const meanMs = waitedMs / (last.completed + last.pending - this.#samples[0]!.completed);
     return meanMs >= SLOW_MS ? Math.round(meanMs) : undefined;
+  }
+}
+
+/** Whether requests wait for the disk even without an fsync of their own. */
+export class DiskUse {
+  #count: number | null = null;
+  #idleMs = Infinity;
+
+  constructor(readonly intervalMs: number) {}
+
+  /** Call it every `intervalMs`, with the number of segment rolls and slow reads so far. */
+  sample(count: number): void {
+    this.#idleMs = count === (this.#count ?? count) ? this.#idleMs + this.intervalMs : 0;
+    this.#count = count;
+  }
+
+  get isRecent(): boolean {
+    return this.#idleMs < DISK_USE_MS;
   }
 }
 

@@ -266,6 +266,7 @@ async function stopped(
   const machine = {
     disk: () => store?.reserve.status ?? null,
     syncs: store?.syncs,
+    storageCounters: store?.counters,
     certificateEndMs: () => certificates.firstToExpire?.endMs,
     caEndMs: () => certificates.caEndMs,
     compactStreams: () => compactStreams(catalog),

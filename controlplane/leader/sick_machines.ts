@@ -58,8 +58,6 @@ export class SickMachines {
   readonly #loadFsyncMs = new Map<string, number>();
   /** When the cause was last found to be load, and how long that verdict holds. */
   #verdict = { atMs: -Infinity, holdsMs: 0 };
-  /** Whether a verdict has ended with its load, since all disks were last fast for `MEMORY_MS`. */
-  #hasLoadEnded = false;
 
   /** Takes the present reports of all machines, by machine id. */
   observe(reports: ReadonlyMap<string, MachineReport>, nowMs: number): void {
@@ -102,19 +100,14 @@ export class SickMachines {
     return nowMs < slowUntilMs ? "slow" : null;
   }
 
-  /** Ends the verdict when it expires or the load ends. Load that has come back is in a pause. */
+  /** Ends the verdict when it expires or the load ends. Only lasting load prolongs the next one. */
   #reviewVerdict(nowMs: number): void {
-    if (this.#histories.values().every(({ slowMs }) => nowMs - slowMs >= MEMORY_MS)) {
-      this.#verdict.holdsMs = 0;
-      this.#hasLoadEnded = false;
-    }
-    if (this.#loadFsyncMs.size === 0) return;
     const isLoaded = this.#histories.entries().some(([machine, { slowMs }]) =>
-      this.#loadFsyncMs.has(machine) && nowMs - slowMs < RECOVERY_MS
+      nowMs - slowMs < RECOVERY_MS &&
+      (this.#loadFsyncMs.size === 0 || this.#loadFsyncMs.has(machine))
     );
-    const endsNow = !isLoaded && !this.#hasLoadEnded;
-    if (endsNow) this.#hasLoadEnded = true;
-    if (endsNow || nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs.clear();
+    if (!isLoaded) this.#verdict.holdsMs = 0;
+    if (nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs.clear();
   }
 
   #exceedsLoad(machine: string, slowFsyncMs: number): boolean {

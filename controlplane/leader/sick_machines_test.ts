@@ -39,18 +39,17 @@ Deno.test("a disk that fails a minute after the load has ended is not excused", 
   assertEquals(after(16, { b: 1500 }), "b");
 });
 
-Deno.test("load that comes in bursts is tested again after its first pause only", () => {
+Deno.test("bursts of load excuse no disk that fails in a pause, and none for long", () => {
   const after = machines(3);
-  const burst = (first: string, second: string): string => {
-    const slow = after(20, { [first]: 800 });
-    after(40, { [second]: 800 });
+  const burst = (): void => {
     after(90, {});
-    return slow;
+    assertEquals([after(20, { a: 800 }), after(40, { b: 800 })], ["a", ""]);
   };
-  assertEquals([burst("a", "b"), burst("b", "a")], ["a", "b"]);
-  assertEquals(Array.from({ length: 6 }, () => burst("a", "a")).join(""), "");
-  after(600, {});
-  assertEquals([burst("a", "b"), burst("b", "a")], ["a", "b"]);
+  for (let count = 0; count < 10; count++) burst();
+  assertEquals(after(300, { b: 2000 }), "b");
+  for (let count = 0; count < 10; count++) burst();
+  after(60, {});
+  assertEquals(after(16, { b: 2000 }), "b");
 });
 
 Deno.test("load on two machines does not excuse the slow disk of a third", () => {

@@ -47,6 +47,7 @@ export interface LogPage {
 const DEFAULT_PAGE_BYTES = 1024 * 1024;
 const MIN_WINDOW_BYTES = 8 * 1024;
 const MAX_WINDOW_BYTES = 1024 * 1024;
+const SLOW_MS = 500;
 
 /** One page of records, packed into bodies (buffers of length-prefixed payloads). */
 export interface BodyPage {
@@ -222,6 +223,7 @@ async function readOnce(
   const patterns = subjects && keyPatterns(subjects);
   let keyed = patterns && new KeyedRead(state, subjects, patterns, budget, take);
   let next = start;
+  const startedMs = performance.now();
   while (next < budget.until && budget.bytes > 0 && budget.records > 0) {
     // Retention removed the next record: end the page, so that the next read fails instead of
     // skipping records.
@@ -239,6 +241,7 @@ async function readOnce(
   }
   counters.readRecords += max - budget.records;
   counters.readBytes += bytes - budget.bytes;
+  if (performance.now() - startedMs >= SLOW_MS) counters.diskWaits = (counters.diskWaits ?? 0) + 1;
   return next;
 }
 

@@ -47,6 +47,8 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
     if (!empty) await writeIndex(state, old.indexPath, old.index);
     state.mark.advance({ segment: active.id, syncedBytes: SEGMENT_HEADER_BYTES });
     counters.segmentRolls++;
+    // A log raises its version only once.
+    if (version <= old.version) counters.diskWaits = (counters.diskWaits ?? 0) + 1;
     await saveProducers(state);
     await saveLandmarks(state);
   });

@@ -15,6 +15,8 @@ export class StorageCounters {
   indexWriteFailures = 0;
   readRecords = 0;
   readBytes = 0;
+  /** Waits that no fsync mode avoids, and that recur: rolls and slow reads. Absent until one. */
+  diskWaits?: number;
   retentionSegmentsDeleted = 0;
   retentionBytesReclaimed = 0;
   retentionFailures = 0;

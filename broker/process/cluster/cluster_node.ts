@@ -35,7 +35,7 @@ import {
   WATCH_MS,
   watchHealth,
 } from "../../cluster/node_health.ts";
-import { SlowDisk } from "../../cluster/slowness.ts";
+import { DiskUse, SlowDisk } from "../../cluster/slowness.ts";
 import { applyCatalog } from "../catalog_reload.ts";
 import type { PeerIdentity } from "../certificates.ts";
 import { fileVersion, replaceSecret } from "../files.ts";
@@ -275,6 +275,7 @@ export class ClusterNode {
       HealthSources,
       | "disk"
       | "syncs"
+      | "storageCounters"
       | "certificateEndMs"
       | "caEndMs"
       | "compactStreams"
@@ -296,6 +297,7 @@ export class ClusterNode {
       clock: this.#clock,
       fsyncMode: this.#settings.fsyncMode,
       slowDisk: new SlowDisk(WATCH_MS),
+      diskUse: new DiskUse(WATCH_MS),
       slowLinks: () => this.#peers?.slowLinks.list(performance.now()) ?? [],
     };
     const membership = this.#membership = new Membership({

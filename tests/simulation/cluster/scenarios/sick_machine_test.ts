@@ -112,6 +112,32 @@ function hang({ volume }: SimulatedBroker): () => void {
 
 const flap = ({ process }: SimulatedBroker) => freezeRepeatedly(process, 6000, 12_000);
 
+/** Makes fsyncs take 1.5 s, while reads stay fast. */
+function slowFsyncs({ volume: { disk } }: SimulatedBroker): void {
+  const { beforeSync } = disk;
+  disk.beforeSync = async (...args) => {
+    await sleep(1500);
+    await beforeSync?.(...args);
+  };
+}
+
+/** With periodic fsync, a stream that gets a record of `bytes` each second leaves a sick leader. */
+function leavesSlowDisk(bytes: number, sicken: (leader: SimulatedBroker) => unknown): Scenario {
+  return {
+    profile: { fsync: "periodic", consistency: "Leader" },
+    pausesMs: 200_000,
+    async run(cluster) {
+      const [leader] = await create(cluster, "stream", "clicks");
+      const stream = (await cluster.connect()).stream("clicks");
+      sicken(leader);
+      await poll(async () => {
+        await stream.publish(new Uint8Array(bytes)).catch(() => {});
+        return await cluster.leaderOf("clicks") !== leader;
+      }, { deadlineMs: 120_000, everyMs: 1000 });
+    },
+  };
+}
+
 export const SCENARIOS: Scenarios = {
   "one sick machine: fsyncs take a second": oneSick(3, "disk_slow", slowDisk(1000)),
   "one sick machine: fsyncs take three seconds": oneSick(3, "disk_slow", slowDisk(3000)),
@@ -131,7 +157,7 @@ export const SCENARIOS: Scenarios = {
     async run(cluster) {
       await using writes = await startWrites(cluster);
       const before = await generations(cluster);
-      slowDisk(1500)(await cluster.leaderOf("orders"));
+      slowFsyncs(await cluster.leaderOf("orders"));
       await sleep(BOUND_MS);
       assert((await findings(cluster)).includes("disk_slow"));
       assertEquals(await generations(cluster), before);
@@ -139,6 +165,12 @@ export const SCENARIOS: Scenarios = {
       assertLess(writes.slowestMs, 500);
     },
   },
+  "one sick machine: periodic fsyncs are slow, and a Leader shard that rolls leaves":
+    leavesSlowDisk(20_000, slowFsyncs),
+  "one sick machine: periodic fsyncs and reads are slow, and a Leader shard leaves": leavesSlowDisk(
+    1,
+    slowDisk(1500),
+  ),
   "one sick machine: periodic fsyncs are slow, and a Leader queue leaves the streams behind": {
     profile: { fsync: "periodic", consistency: "Leader" },
     pausesMs: 200_000,
@@ -147,7 +179,7 @@ export const SCENARIOS: Scenarios = {
       const [leader] = await create(cluster, "stream", "mail");
       const queue = (await cluster.connect()).queue("mail");
       await queue.add("x");
-      slowDisk(1500)(leader);
+      slowFsyncs(leader);
       const staysPut = async () => await cluster.leaderOf("mail") === leader;
       for (let second = 0; second < 90 && await staysPut(); second++) {
         await queue.add("x", { id: `job-${second}` }).catch(() => {});
