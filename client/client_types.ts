@@ -57,9 +57,7 @@ export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
 }
 
 /** One namespace of the client's tenant. */
-export interface NamespaceView
-  extends
-    HandleSource<Omit<StreamHandleOptions, "namespace">, Omit<CacheHandleOptions, "namespace">> {
+export interface NamespaceView extends HandleSource<StreamHandleOptions, CacheHandleOptions> {
   /** The namespace's name. */
   readonly name: string;
   /** Returns a handle for a cache's counters in this namespace. */

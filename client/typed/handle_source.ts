@@ -2,7 +2,7 @@
 // the handle that fits their options, and wrappers and fakes need only the plain signature. The
 // reference shows each `@signature` in place of its declaration.
 
-import type { FullCacheHandle, IterableCacheHandle } from "../cache/cache_handle.ts";
+import type { IterableCacheHandle } from "../cache/cache_handle.ts";
 import type { JobCodec, JobSchema, SchemaInput } from "../values/value_types.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { TypedCache } from "./cache_types.ts";
@@ -82,6 +82,6 @@ export interface HandleSource<StreamOptions, CacheOptions> {
     name: unknown extends Data ? string : never,
     options?: CacheOptions,
   ): NoInfer<
-    unknown extends Erased ? FullCacheHandle : unknown extends Data ? IterableCacheHandle : Handle
+    unknown extends Erased ? Handle : unknown extends Data ? IterableCacheHandle : Handle
   >;
 }

@@ -12,6 +12,8 @@ import type { JobCodec, JobSchema } from "./value_types.ts";
 const ANYTHING: JobSchema<unknown> = { "~standard": { validate: (value) => ({ value }) } };
 /** How many of the values that a client writes to a resource are examined for instability. */
 const EXAMINED_VALUES = 100;
+/** A larger value is not examined, because that costs several times as much as its write. */
+const EXAMINED_BYTES = 4096;
 
 export class Values<Data> {
   readonly route: Route;
@@ -47,7 +49,7 @@ export class Values<Data> {
     if (schema === undefined) return null;
     const result = validateStored(schema, codec, value, payload, operation);
     if ("then" in result) return result;
-    if (route.examinedValues < EXAMINED_VALUES) {
+    if (route.examinedValues < EXAMINED_VALUES && payload.length <= EXAMINED_BYTES) {
       route.examinedValues++;
       const problem = instabilityOf(schema, codec, payload, result.value);
       if (problem !== null) this.#warnOnce(`the schema of ${route.resource} ${problem}`);

@@ -87,3 +87,16 @@ export function changed(
   if (fakeCache) sessions = fakeCache;
   return [orders, sessions];
 }
+
+/** Uses a client and a view alike. */
+export function scoped(client: felix.FelixClient, namespace?: string): unknown[] {
+  const source = namespace === undefined ? client : client.namespace(namespace);
+  return [source.stream("orders").publish("x"), source.cache("users", { create: true }).get("k")];
+}
+
+/** Passes `cache` where the application has declared its own signature. */
+export function narrowed(client: felix.FelixClient): felix.IterableCacheHandle[] {
+  const caches: { cache(name: string): felix.IterableCacheHandle } = client;
+  const open = <Handle>(source: (name: string) => Handle): Handle => source("users");
+  return [caches.cache("a"), client.cache.call(client, "b"), open(client.cache.bind(client))];
+}

@@ -231,6 +231,14 @@ for (const [kind, write] of Object.entries(WRITES)) {
     assertEquals(parses, 110 + 2 * 100);
   });
 
+  Deno.test(`a ${kind} parses a large value only once`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    await using client = await connectTo(broker);
+    let parses = 0;
+    await write(client, z.string().trim().refine(() => ++parses), " a".repeat(3000));
+    assertEquals(parses, 1);
+  });
+
   Deno.test(`an error of a ${kind} has only the start of the first issues`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using client = await connectTo(broker);

@@ -5,9 +5,6 @@ import { connectionSettings } from "../defaults.ts";
 import type { Connection } from "../transport.ts";
 import { type Endpoint, MemoryConnection } from "./memory_connection.ts";
 
-/** Small, because there is no latency to hide, and a stalled reader holds a whole window. */
-const WINDOW_BYTES = 128 * 1024;
-
 /** Creates an in-process connection's two ends; the server sees `clientAddress` as its peer. */
 export function localPair(clientAddress: string): [client: Connection, server: Connection] {
   const endpoint = (address: string): Endpoint => ({
@@ -19,7 +16,6 @@ export function localPair(clientAddress: string): [client: Connection, server: C
     },
     port: 0,
     settings: connectionSettings({ idleTimeoutMs: Infinity }),
-    windowBytes: WINDOW_BYTES,
   });
   const client = clientAddress.includes(":") ? `[${clientAddress}]` : clientAddress;
   return MemoryConnection.pair(endpoint(client), endpoint("127.0.0.1"));

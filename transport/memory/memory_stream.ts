@@ -4,12 +4,12 @@
 import { finishedError } from "../ended.ts";
 import { type ByteStream, TransportError } from "../transport.ts";
 
+const WINDOW_BYTES = 1024 * 1024;
+
 /** A stream's interface to its connection. */
 export interface StreamCarrier {
   /** Delivers a simulated packet: on arrival, `packet` is called with the stream's other end. */
   send(packet: (remote: MemoryStream) => void, bytes: number): void;
-  /** The flow-control window of the stream, in both directions. */
-  readonly windowBytes: number;
   /** Maximum payload of a packet. */
   packetBytes(): number;
   /** Called when both halves have ended, possibly more than once. */
@@ -26,7 +26,7 @@ export class MemoryStream implements ByteStream {
   #isWriting: boolean;
   #readFailure: TransportError | null = null;
   #writeFailure: TransportError | null = null;
-  #creditBytes: number;
+  #creditBytes = WINDOW_BYTES;
   /** Bytes that have been read but not yet returned to the writer as credit. */
   #consumedBytes = 0;
   #lastWrite: Promise<void> = Promise.resolve();
@@ -34,7 +34,6 @@ export class MemoryStream implements ByteStream {
 
   constructor(carrier: StreamCarrier, halves: "read" | "write" | "both") {
     this.#carrier = carrier;
-    this.#creditBytes = carrier.windowBytes;
     this.#isReading = halves !== "write";
     this.#isWriting = halves !== "read";
   }
@@ -112,7 +111,7 @@ export class MemoryStream implements ByteStream {
       if (part.length < chunk.length) this.#received.unshift(chunk.subarray(part.length));
     }
     const consumedBytes = this.#consumedBytes += length;
-    if (consumedBytes >= this.#carrier.windowBytes / 2) {
+    if (consumedBytes >= WINDOW_BYTES / 2) {
       this.#consumedBytes = 0;
       this.#send((remote) => remote.#creditBytes += consumedBytes);
     }
