@@ -33,8 +33,8 @@ class KeyReads {
   #next: Read | null = null;
   #stopTimer: (() => void) | null = null;
   #inFlight = 0;
-  /** Two until a read has shown the size of the value. */
-  #maxReads = 2;
+  /** One until a read has shown the size of the value. */
+  #maxReads = 1;
   #startedMs = 0;
   /** How long the latest read took; 0 until one has ended. */
   #tookMs = 0;

@@ -4,7 +4,7 @@
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { priorityOf, requestedPriority } from "@felix/wire/internal";
 import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
-import { NotFoundError, TimeoutError } from "../errors/classes.ts";
+import { NotFoundError } from "../errors/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { GroupWorker } from "../groups/worker/worker_types.ts";
 import * as known from "../internal/known_options.ts";
@@ -43,6 +43,10 @@ import { batching } from "./work_batch.ts";
 import { afterWrite, allWrites } from "../call/call.ts";
 import { guarded } from "../call/call_guard.ts";
 import { interruptible } from "../internal/iterators.ts";
+import { startTimeout } from "../internal/timeout.ts";
+
+/** How long a validation may hold back later adds, which must still meet their deadlines. */
+const TURN_MS = 2000;
 
 export const JOB_STATES: readonly types.JobState[] = [
   "delayed",
@@ -449,30 +453,29 @@ export class FelixQueue<Data, Result, Input = Data>
     const keys = jobs.flatMap(({ key }) => textOf(key, "key", operation) ?? []);
     const earlier = turns.before(route, keys);
     if (checked === null && earlier === null) return add();
-    const valid = Promise.all([checked, earlier && this.#awaitTurn(operation, options, earlier)]);
-    // No timeout applies, because the validation of a large `addMany` may take any time.
     const { signal } = options;
-    const ready = signal
-      ? guarded(operation, { signal }, Infinity, (guard) => guard.wait(valid))
-      : valid;
-    return turns.run(route, keys, ready, add);
+    // The wait is short, and the call's timeout is left to its request.
+    const ready = Promise.resolve(checked).then(() =>
+      earlier &&
+      guarded(operation, signal ? { signal } : {}, Infinity, (guard) => guard.wait(earlier))
+    );
+    const lapse = checked === null ? undefined : this.#lapse(operation, checked, keys.length > 0);
+    return turns.run(route, keys, ready, add, lapse);
   }
 
-  /** Waits for the `earlier` adds, but at most for the call's timeout. */
-  async #awaitTurn(
-    operation: string,
-    options: CallOptions,
-    earlier: Promise<unknown>,
-  ): Promise<void> {
-    const { settings, hooks } = this.#core;
-    try {
-      await guarded(operation, options, settings.requestTimeoutMs, (guard) => guard.wait(earlier));
-    } catch (error) {
-      if (options.signal?.aborted || !(error instanceof TimeoutError)) throw error;
-      hooks.optionNames.warnOnce(
-        `a schema outlasted the timeout of ${operation}, so jobs with one key can lose their order`,
-      );
-    }
+  /** Resolves if a validation outlasts its turn; otherwise it never settles. */
+  #lapse(operation: string, checked: Promise<void>, hasKey: boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const stop = startTimeout(() => {
+        resolve();
+        if (!hasKey) return;
+        this.#core.hooks.optionNames.warnOnce(
+          `a schema took over ${TURN_MS} ms in ${operation}, so later jobs with its key overtake ` +
+            "it; await the call to keep their order",
+        );
+      }, TURN_MS);
+      checked.then(stop, stop);
+    });
   }
 
   #routed(

@@ -26,19 +26,23 @@ export class ValidationTurns {
     return earlier.length === 0 ? null : Promise.all(earlier);
   }
 
-  /** Runs `call` once `ready` has resolved. Later calls on `keys` wait until it has begun. */
+  /**
+   * Runs `call` once `ready` has resolved. Later calls on `keys` wait until it has begun, or until
+   * `lapse` has resolved.
+   */
   async run<Result>(
     route: Route,
     keys: TurnKeys,
     ready: Promise<unknown>,
     call: () => Result | Promise<Result>,
+    lapse?: Promise<void>,
   ): Promise<Result> {
     const begun = ready.then(() => ({ result: call() }));
     const last: LastCalls = this.#last.get(route) ?? new Map();
     const names = keys?.length === 0 ? [Symbol()] : keys ?? [null];
-    const earlier = this.before(route, keys);
+    const ended = lapse === undefined ? begun : Promise.race([begun, lapse]);
     // A call that fails early must not let later calls overtake the ones before it.
-    const own: Promise<void> = begun.catch(() => earlier).then(() => {
+    const own: Promise<void> = Promise.allSettled([this.before(route, keys), ended]).then(() => {
       for (const name of names) if (last.get(name) === own) last.delete(name);
       if (last.size === 0) this.#last.delete(route);
     });

@@ -138,7 +138,7 @@ testInMemory("getOrSet downloads a large value once at a time", async () => {
     reads.push(far.client.metrics().cache.inflight);
   }
   await Promise.all(calls);
-  assertEquals([Math.max(...reads), Math.max(...reads.slice(200))], [2, 1]);
+  assertEquals(Math.max(...reads), 1);
 });
 
 testInMemory("getOrSet shares no read that precedes the client's own delete or clear", async () => {

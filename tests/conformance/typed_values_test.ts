@@ -268,24 +268,18 @@ Deno.test("adds that share a key keep their order, and others do not wait", asyn
   assertEquals(records.map((record) => record.json()), [5, 6, 1, 2, 3, 4]);
 });
 
-Deno.test("a validation that does not end fails no later add, and holds back only one", async () => {
-  using warnings = captureWarnings(/outlasted/);
+Deno.test("a validation that does not end fails no later add, and loses its turn", async () => {
+  using warnings = captureWarnings(/schema took over/);
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const queue = client.queue("events", {
     schema: z.number().refine(async (n) => n > 0 || await promise),
   });
-  const abort = new AbortController();
-  const aborted = assertRejects(() => queue.add(-1, { key: "k", signal: abort.signal }));
-  abort.abort();
-  await Promise.all([aborted, queue.add(1, { key: "k" })]);
-  assertEquals(warnings.texts, []);
   const slow = queue.add(0, { key: "k" });
-  await Promise.all([
-    queue.add(2, { key: "k", timeoutMs: 2000 }),
-    queue.add(3, { key: "k", timeoutMs: 3_600_000 }),
-  ]);
+  await assertRejects(() => queue.add(9, { key: "k", signal: AbortSignal.abort() }));
+  await Promise.all([queue.add(1, { key: "k", timeoutMs: 1900 }), queue.add(2, { key: "k" })]);
+  await queue.add(3, { key: "k" });
   resolve(true);
   await slow;
   const { records } = await client.stream("events").read();
