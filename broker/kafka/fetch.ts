@@ -44,6 +44,7 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
         const read = reads[at] = prepared(reads[at]!, budget) ?? reads[at]!;
         if (read.isDue) {
           if (!needsTurn(read, budget)) await read.fill(budget, broker);
+          else if (!budget.isEmpty && memory.mustWait) isRefused = true;
           else if (!isRefused) {
             const filled = await readInTurn(read, budget, call);
             isRefused = filled === null;
@@ -96,7 +97,8 @@ async function readInTurn(
     const read = new PartitionRead(wanted, partition!);
     const left = { bytes: Math.min(budget.bytes, limitBytes), isEmpty: budget.isEmpty };
     await read.fill(left, kafka.broker);
-    const isShortened = limitBytes < allowedBytes && read.isFinal;
+    const isShortened = limitBytes < allowedBytes && read.isFinal &&
+      (read.count === 0 || link.memory.isNearExhaustion);
     if (isShortened || read.sizeBytes > limitBytes) return false;
     budget.bytes -= read.sizeBytes;
     budget.isEmpty = left.isEmpty;

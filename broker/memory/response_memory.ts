@@ -31,6 +31,11 @@ export class ResponseMemory {
     return this.#sending.isNearExhaustion;
   }
 
+  /** Whether a large read would have to wait for its turn. */
+  get mustWait(): boolean {
+    return this.#sending.mustWait;
+  }
+
   /** Counts bytes that the socket has yet to take; negative once it has taken them. */
   charge(bytes: number): void {
     if (this.#isClosed) return;

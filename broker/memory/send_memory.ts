@@ -61,7 +61,7 @@ export class SendAccount {
 
 /** The memory of one stream's unsent bytes, or of one read in flight. */
 export interface Hold {
-  readonly account: SendAccount;
+  account: SendAccount;
   bytes: number;
   /** Whether `bytes` is only an upper bound for a read in flight. */
   isReservation: boolean;
@@ -119,6 +119,7 @@ export class SendMemory {
   readonly measures = { wait: 0, rewind: 0, disconnect: 0 };
   readonly queues: Set<QueueOwner> = new Set();
   readonly #process: ProcessMemory;
+  readonly #backups = new SendAccount();
   readonly #holds = new Set<Hold>();
   /** Oldest first. */
   readonly #waiting = new Set<WaitingRead>();
@@ -159,6 +160,11 @@ export class SendMemory {
     return this.usedBytes >= this.budgetBytes && !this.#isClosed;
   }
 
+  /** Whether a large read would have to wait for its turn. */
+  get mustWait(): boolean {
+    return this.#waiting.size > 0 || !this.#mayAdmit();
+  }
+
   /** Whether large reads that can be refused must not start. */
   get isNearExhaustion(): boolean {
     const unsentBytes = this.usedBytes - this.#reservedBytes;
@@ -177,6 +183,14 @@ export class SendMemory {
     if (countedBytes === hold.bytes) return;
     this.#setBytes(hold, countedBytes);
     this.#changed();
+  }
+
+  /** Moves `hold` to the account of all backups, so that a crowd of them counts as one reader. */
+  joinBackups(hold: Hold): void {
+    const { bytes } = hold;
+    this.resize(hold, 0);
+    hold.account = this.#backups;
+    this.resize(hold, bytes);
   }
 
   /** Notes that the reader of `hold` has taken bytes. */

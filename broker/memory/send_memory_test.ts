@@ -226,3 +226,23 @@ Deno.test("no reader loses anything while the process has memory left", async ()
   assertEquals(losses, 0);
   memory.close();
 });
+
+Deno.test("all backups together get one connection's part of the small share", async () => {
+  using _clock = new VirtualClock();
+  const memory = memoryOf(4);
+  holding(memory, 9);
+  const started: number[] = [];
+  const pages = [0, 1, 2].map((number) => {
+    const hold = emptyHold(new SendAccount());
+    memory.joinBackups(hold);
+    const read = (): Promise<void> => {
+      started.push(number);
+      return Promise.resolve(memory.resize(hold, SMALL_BYTES));
+    };
+    return memory.run(hold, { bytes: MIB, read, readIfSmall: () => read().then(() => true) });
+  });
+  await pass(500);
+  assertEquals(started, [0]);
+  memory.close();
+  await Promise.all(pages);
+});

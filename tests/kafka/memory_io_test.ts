@@ -1,7 +1,9 @@
 // Fetches in the broker's send memory (spec/kafka.md §5).
 
 import { encodeRequest, ErrorCode } from "@felix/kafka";
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
+import { json } from "../conformance/frames.ts";
+import { RawConnection } from "../conformance/raw_client.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -35,4 +37,23 @@ Deno.test("near exhaustion, unread fetches hold back only large fetches", async 
   }
   await poll(async () => await broker.metric(USED) === 0);
   assertEquals(await countFrom(2), 3);
+});
+
+Deno.test("without room, a fetch returns a smaller part instead of waiting", async () => {
+  const env = { FELIX_MEMORY_BYTES: `${128 * MIB}` };
+  await using broker = await DevBroker.start({ durable: true, launcher: true, kafka: true, env });
+  await using felix = await connectTo(broker);
+  await using kafka = await KafkaClient.connect(broker.kafka);
+  await felix.stream("events").publishBatch(Array(10).fill(new Uint8Array(200_000)));
+  await felix.cache("sessions").put("large", new Uint8Array(6_000_000));
+  const names = { tenant_id: "t1", namespace: "default", cache: "sessions", key: "large" };
+  const counts = new Set<number>();
+  // A response holds back large reads only for its first second.
+  await poll(async () => {
+    await using download = await RawConnection.connect(broker);
+    await (await download.stream()).send(json({ type: "cache_get", ...names, request_id: 1 }));
+    await poll(async () => await broker.metric(USED) > 4 * MIB);
+    return counts.add((await kafka.fetch("events", 0)).records.length).has(2);
+  });
+  assert(!counts.has(0));
 });
