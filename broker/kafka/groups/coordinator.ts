@@ -145,7 +145,10 @@ export class Coordinator {
     const nowMs = this.#broker.wallMs();
     const { namespace, machine, offsets } = group;
     const isIdle = machine.state === "Empty" && machine.nextDeadlineMs === Infinity;
-    if (isIdle && nowMs - group.activeMs > (offsets.size === 0 ? EXPIRY_MS : RETENTION_MS)) {
+    const expiresMs = offsets.size === 0
+      ? Math.max(group.activeMs, group.openedMs) + EXPIRY_MS
+      : group.activeMs + RETENTION_MS;
+    if (isIdle && nowMs > expiresMs) {
       shard.delete(group);
       return;
     }

@@ -44,6 +44,15 @@ Deno.test("an empty Kafka group expires after seven days, if the clock is truste
   assertEquals((await sweep(false)).sort(), ["new", "old"]);
   assertEquals(await sweep(true), ["new"]);
   assertEquals(await withCoordinator(() => {}), ["new"]);
+  // A refused join leaves a group that has stored nothing. It is kept for a minute.
+  for (const [ageMs, names] of [[59_000, ["new", "unused"]], [61_000, ["new"]]] as const) {
+    const left = await withCoordinator((coordinator, shard) => {
+      shard.ensure("ns", "unused");
+      nowMs += ageMs;
+      coordinator.sweep(true);
+    });
+    assertEquals(left, [...names]);
+  }
   await catalog.close();
   await store.close();
 });

@@ -40,7 +40,8 @@ export class Group {
   timer: ReturnType<typeof setTimeout> | undefined;
   timerDueMs = Infinity;
 
-  constructor(readonly namespace: string, readonly name: string) {}
+  /** `openedMs` is the Unix time at which this broker created or loaded the group. */
+  constructor(readonly namespace: string, readonly name: string, readonly openedMs: number) {}
 }
 
 /** The groups of one shard, while this broker leads it. */
@@ -79,7 +80,7 @@ export class GroupShard {
   ensure(namespace: string, name: string, snapshot?: GroupSnapshot): Group {
     const known = this.find(namespace, name);
     if (known !== undefined) return known;
-    const group = new Group(namespace, name);
+    const group = new Group(namespace, name, this.#broker.wallMs());
     const initialRebalanceDelayMs = this.#broker.settings.kafka.groupInitialRebalanceDelayMs;
     group.machine = new ConsumerGroup(
       {
