@@ -56,7 +56,7 @@ export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
   create?: boolean | { readonly shards?: number; readonly maxBytes?: number };
 }
 
-/** One namespace of the client's tenant. */
+/** One namespace of the client's tenant. Its name replaces any `namespace` option. */
 export interface NamespaceView extends HandleSource<StreamHandleOptions, CacheHandleOptions> {
   /** The namespace's name. */
   readonly name: string;
