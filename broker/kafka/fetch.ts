@@ -3,7 +3,7 @@
 
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
-import { LARGE_BYTES } from "../memory/send_memory.ts";
+import { LARGE_BYTES, SMALL_BYTES as SMALL_READ_BYTES } from "../memory/send_memory.ts";
 import type { Call } from "./call.ts";
 import { PartitionRead, type ResponseBudget } from "./partition_read.ts";
 import { findPartition, findTopic, topicNames, UNKNOWN_ID } from "./topics.ts";
@@ -44,7 +44,7 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
         const read = reads[at] = prepared(reads[at]!, budget) ?? reads[at]!;
         if (read.isDue) {
           if (!needsTurn(read, budget)) await read.fill(budget, broker);
-          else if (!budget.isEmpty && memory.mustWait) isRefused = true;
+          else if (heldBytes >= SMALL_READ_BYTES && memory.mustWait) isRefused = true;
           else if (!isRefused) {
             const filled = await readInTurn(read, budget, call);
             isRefused = filled === null;

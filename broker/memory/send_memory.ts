@@ -57,6 +57,9 @@ export class SendAccount {
   smallBytes = 0;
   /** Its waiting reads that may start as small reads, oldest first. */
   readonly smallReads: Set<WaitingRead> = new Set();
+
+  /** It starts no small read while it holds `maxSmallBytes` from earlier ones. */
+  constructor(readonly maxSmallBytes: number = SMALL_BYTES) {}
 }
 
 /** The memory of one stream's unsent bytes, or of one read in flight. */
@@ -119,7 +122,8 @@ export class SendMemory {
   readonly measures = { wait: 0, rewind: 0, disconnect: 0 };
   readonly queues: Set<QueueOwner> = new Set();
   readonly #process: ProcessMemory;
-  readonly #backups = new SendAccount();
+  /** Enough that a few slow backups do not stop a fast one. */
+  readonly #backups = new SendAccount(16 * SMALL_BYTES);
   readonly #holds = new Set<Hold>();
   /** Oldest first. */
   readonly #waiting = new Set<WaitingRead>();
@@ -323,7 +327,7 @@ export class SendMemory {
   }
 
   #updateSmallTurn(account: SendAccount): void {
-    const isReady = account.smallReads.size > 0 && account.smallBytes < SMALL_BYTES;
+    const isReady = account.smallReads.size > 0 && account.smallBytes < account.maxSmallBytes;
     if (isReady) this.#smallTurns.add(account);
     else this.#smallTurns.delete(account);
   }

@@ -470,8 +470,8 @@ export class FelixQueue<Data, Result, Input = Data>
         resolve();
         if (!hasKey) return;
         this.#core.hooks.optionNames.warnOnce(
-          `a schema took over ${TURN_MS} ms in ${operation}, so later jobs with its key overtake ` +
-            "it; await the call to keep their order",
+          `a schema took over ${TURN_MS} ms in ${operation}; unless such a call is awaited, ` +
+            "later jobs with its key overtake it",
         );
       }, TURN_MS);
       checked.then(stop, stop);

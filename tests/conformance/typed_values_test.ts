@@ -5,6 +5,7 @@ import { FelixError, InvalidArgumentError, OffsetMismatchError } from "@felix/cl
 import type { FelixClient, JobSchema } from "@felix/client";
 import { z } from "zod";
 import { connectTo } from "../support/dev_client.ts";
+import { testInMemory } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { captureWarnings } from "../support/warnings.ts";
@@ -249,7 +250,7 @@ for (const [kind, write] of Object.entries(WRITES)) {
   });
 }
 
-Deno.test("adds that share a key keep their order, and others do not wait", async () => {
+testInMemory("adds that share a key keep their order, and others do not wait", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const { promise, resolve } = Promise.withResolvers<boolean>();

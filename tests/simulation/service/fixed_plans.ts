@@ -48,6 +48,16 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "recovery: a publisher with a short timeout outlives a restart": {
     plan: { ...ALONE, rate: 400, roundTripMs: 150, deadline: 5, disturbance: "restart" },
   },
+  "recovery: touches with a short timeout outlive a crash": {
+    plan: {
+      ...USUAL,
+      kinds: ["touch"],
+      rate: 400,
+      deadline: 5,
+      disturbance: "crash",
+      lastsMs: 500,
+    },
+  },
   "recovery: a busy counter follows its leader": {
     plan: { ...USUAL, kinds: ["count"], rate: 400 },
   },
