@@ -1,7 +1,7 @@
 // Fetches in the broker's send memory (spec/kafka.md §5).
 
-import { encodeRequest, ErrorCode } from "@felix/kafka";
-import { assert, assertEquals } from "@std/assert";
+import { decodeFetched, encodeRequest, ErrorCode } from "@felix/kafka";
+import { assertEquals } from "@std/assert";
 import { json } from "../conformance/frames.ts";
 import { RawConnection } from "../conformance/raw_client.ts";
 import { connectTo } from "../support/dev_client.ts";
@@ -44,16 +44,22 @@ Deno.test("without room, a fetch returns a smaller part instead of waiting", asy
   await using broker = await DevBroker.start({ durable: true, launcher: true, kafka: true, env });
   await using felix = await connectTo(broker);
   await using kafka = await KafkaClient.connect(broker.kafka);
-  await felix.stream("events").publishBatch(Array(10).fill(new Uint8Array(200_000)));
+  await felix.stream("wide").publish("x", { shard: 0 });
+  for (const shard of [1, 2, 3]) {
+    await felix.stream("wide").publishBatch(Array(5).fill(new Uint8Array(200_000)), { shard });
+  }
+  const partitions = [0, 1, 2, 3]
+    .map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: MIB }));
+  const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: "wide", partitions }] };
   await felix.cache("sessions").put("large", new Uint8Array(6_000_000));
   const names = { tenant_id: "t1", namespace: "default", cache: "sessions", key: "large" };
-  const counts = new Set<number>();
   // A response holds back large reads only for its first second.
   await poll(async () => {
     await using download = await RawConnection.connect(broker);
     await (await download.stream()).send(json({ type: "cache_get", ...names, request_id: 1 }));
     await poll(async () => await broker.metric(USED) > 4 * MIB);
-    return counts.add((await kafka.fetch("events", 0)).records.length).has(2);
+    const { responses } = await kafka.ask("Fetch", request, 12);
+    const counts = responses[0]!.partitions.map(({ records }) => decodeFetched(records!).length);
+    return counts.join() === "1,2,2,0";
   });
-  assert(!counts.has(0));
 });
