@@ -91,6 +91,16 @@ testInMemory("a lost touch fails no write behind it, and is sent again first", a
   assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
 });
 
+testInMemory("on a busy key, a lost touch is not sent again after a later write", async () => {
+  await using far = await startFar();
+  const touches = Array.from({ length: 3 }, () => far.cache.touch("k", MINUTE));
+  const ended = outcomes([...touches, far.cache.put("k", "new")]);
+  await far.lose();
+  assertEquals(await ended, Array(4).fill("unknown"));
+  const entry = await far.cache.entry("k");
+  assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
+});
+
 for (const durable of [true, false]) {
   const where = durable ? "on a log" : "in memory";
   testInMemory(`touches travel with the reads of their key, ${where}`, async () => {

@@ -39,6 +39,9 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "pace: touches of one key do not wait for each other": {
     plan: { ...ALONE, kinds: ["get", "touch"] },
   },
+  "pace: puts and touches of a busy key do not wait for each other": {
+    plan: { ...ALONE, kinds: ["put", "touch", "get"], rate: 400, deadline: 20 },
+  },
   "pace: distant adds build no standing queue": {
     plan: { ...USUAL, kinds: ["add"], rate: 200, roundTripMs: 10 },
   },
