@@ -114,10 +114,15 @@ export class SickMachines {
     return slowFsyncMs > BEYOND_LOAD * (this.#loadFsyncMs.get(machine) ?? 0);
   }
 
-  /** Ends a machine's sickness if it has become fast without its leaders, and another one slow. */
+  /**
+   * Ends a machine's sickness if it has become fast without its leaders, and another one slow.
+   * Further recipients may report that a little later, and join the verdict then.
+   */
   #undoIfLoad(machine: string, history: History, nowMs: number): void {
     const { slowUntilMs, slowMs, onset } = history;
-    if (nowMs >= slowUntilMs || nowMs - slowMs < RELIEVED_FOR_MS) return;
+    const isRelieved = nowMs < slowUntilMs && nowMs - slowMs >= RELIEVED_FOR_MS;
+    const wasJustUndone = slowUntilMs === -Infinity && nowMs - onset.atMs <= FOLLOWS_WITHIN_MS;
+    if (!isRelieved && !wasJustUndone) return;
     const recipients = [...this.#histories].filter(([, { reportedSinceMs: sinceMs }]) =>
       sinceMs !== null && sinceMs > onset.atMs && sinceMs - onset.atMs <= FOLLOWS_WITHIN_MS
     ).map(([recipient]) => recipient);

@@ -60,6 +60,13 @@ Deno.test("load on two machines does not excuse the slow disk of a third", () =>
   assertEquals(after(200, { b: 800, c: 800 }), "c");
 });
 
+Deno.test("a second recipient of the load joins the verdict, although it reports later", () => {
+  const after = machines(5);
+  after(16, { a: 800 });
+  assertEquals(after(15, { b: 800 }), "");
+  assertEquals(after(100, { b: 800, c: 800 }), "");
+});
+
 Deno.test("load that reaches a third machine is tested there once", () => {
   const after = machines(3);
   after(20, { a: 800 });
