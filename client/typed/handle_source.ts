@@ -19,7 +19,8 @@ export type ValueOptions<Data, Input = Data> =
 // Why the overloads look like this:
 // - Both overloads have the same type parameters, or a wrapper's parameters would get no types.
 // - When an implementation is checked, every type parameter is `any`. So any handle fits `Handle`,
-//   and `Erased`, which is `never` in a call, admits the plain options and an older cache handle.
+//   and `Erased`, which is `never` in a call, admits the plain options. With it, `cache` returns
+//   `Handle`, since no other type fits both fakes with an older handle and callers of the newest.
 // - A call that names `Data` without a schema or codec fits neither overload.
 
 /** Gives out handles for streams and caches. */
