@@ -193,6 +193,7 @@ export const CONNECT = {
   publishers: "boolean",
   times: "boolean",
   tracing: "boolean",
+  pipelineTouches: "boolean",
   requestTimeoutMs: true,
   dialTimeoutMs: true,
   keepAliveMs: true,

@@ -13,7 +13,7 @@ const ROUND_TRIP_MS = 200;
 const MINUTE = { ttlMs: 60_000 };
 
 /** A distant client whose cache streams are open, and a function that ends its connections. */
-async function startFar(durable = true) {
+async function startFar({ durable = true, pipelineTouches = false } = {}) {
   await using stack = new AsyncDisposableStack();
   const broker = stack.use(await DevBroker.start({ durable }));
   const path: Transport = broker.transportOver(new Path(ROUND_TRIP_MS));
@@ -25,7 +25,9 @@ async function startFar(durable = true) {
       return connection;
     },
   });
-  const client = stack.use(await connectTo(broker, { transport }));
+  const client = stack.use(
+    await connectTo(broker, { transport, ...pipelineTouches && { pipelineTouches } }),
+  );
   const cache = client.cache("wide");
   await cache.put("k", "old");
   await cache.touch("k", { ttlMs: null });
@@ -91,8 +93,17 @@ testInMemory("a lost touch fails no write behind it, and is sent again first", a
   assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
 });
 
-testInMemory("on a busy key, a lost touch is not sent again after a later write", async () => {
+testInMemory("on a busy key too, lost touches and reads are repeated before a write", async () => {
   await using far = await startFar();
+  const { cache } = far;
+  const request = () => [cache.touch("k", MINUTE), cache.get("k")];
+  const ended = outcomes([...request(), ...request(), ...request(), cache.put("k", "new")]);
+  await far.lose();
+  assertEquals(await ended, Array(7).fill("ok"));
+});
+
+testInMemory("with pipelineTouches, a lost touch is not repeated after a write", async () => {
+  await using far = await startFar({ pipelineTouches: true });
   const touches = Array.from({ length: 3 }, () => far.cache.touch("k", MINUTE));
   const ended = outcomes([...touches, far.cache.put("k", "new")]);
   await far.lose();
@@ -104,7 +115,7 @@ testInMemory("on a busy key, a lost touch is not sent again after a later write"
 for (const durable of [true, false]) {
   const where = durable ? "on a log" : "in memory";
   testInMemory(`touches travel with the reads of their key, ${where}`, async () => {
-    await using far = await startFar(durable);
+    await using far = await startFar({ durable });
     const { cache } = far;
     const request = () => [cache.touch("k", MINUTE), cache.getText("k")];
     const startMs = performance.now();
@@ -119,6 +130,29 @@ for (const durable of [true, false]) {
     assertLessOrEqual(performance.now() - startMs, 1.5 * ROUND_TRIP_MS);
     assertEquals(await late, [3, false, null, undefined, true, "new"]);
   });
+}
+
+// Behind the touches of a busy key, the download has to be noticed first.
+for (const [kind, requests, afterMs] of [["quiet", 1, 100], ["busy", 2, 800]] as const) {
+  testInMemory(
+    `the download of a ${kind} key's touched value holds up no other touch`,
+    async () => {
+      await using broker = await DevBroker.start({ durable: true });
+      await using near = await connectTo(broker);
+      await near.cache("wide").put("large", new Uint8Array(4_000_000));
+      const transport = broker.transportOver(new Path(20, 10_000_000));
+      await using client = await connectTo(broker, { transport });
+      const cache = client.cache("wide");
+      await Promise.all([cache.touch("large", MINUTE), cache.get("none")]);
+      const request = () => Promise.all([cache.touch("large", MINUTE), cache.get("large")]);
+      const downloads = Promise.all(Array.from({ length: requests }, request));
+      await sleep(afterMs);
+      const startMs = performance.now();
+      await cache.touch("small", MINUTE);
+      assertLessOrEqual(performance.now() - startMs, 500);
+      await downloads;
+    },
+  );
 }
 
 testInMemory("getOrSet hits take about one round trip, with at most eight reads", async () => {
