@@ -100,7 +100,10 @@ export class SickMachines {
     return nowMs < slowUntilMs ? "slow" : null;
   }
 
-  /** Ends the verdict when it expires or the load ends. Only lasting load prolongs the next one. */
+  /**
+   * Ends the verdict when it expires or the load ends, and for a machine that the load has left.
+   * Only lasting load prolongs the next one.
+   */
   #reviewVerdict(nowMs: number): void {
     const isLoaded = this.#histories.entries().some(([machine, { slowMs }]) =>
       nowMs - slowMs < RECOVERY_MS &&
@@ -108,6 +111,9 @@ export class SickMachines {
     );
     if (!isLoaded) this.#verdict.holdsMs = 0;
     if (nowMs - this.#verdict.atMs >= this.#verdict.holdsMs) this.#loadFsyncMs.clear();
+    for (const [machine, { slowMs }] of this.#histories) {
+      if (nowMs - slowMs >= LOAD_VERDICT.firstMs) this.#loadFsyncMs.delete(machine);
+    }
   }
 
   #exceedsLoad(machine: string, slowFsyncMs: number): boolean {

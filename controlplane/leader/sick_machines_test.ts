@@ -146,3 +146,12 @@ Deno.test("lasting load is tested ever more rarely, and afresh after a calm", ()
   after(600, {});
   assertEquals(Array.from({ length: 2 }, minutesToHandover), [0, 5]);
 });
+
+Deno.test("a long verdict does not excuse a disk that the load left five minutes ago", () => {
+  const after = machines(3);
+  after(20, { a: 800 });
+  assertEquals(after(330, { b: 800 }), "b");
+  assertEquals(after(330, { a: 800 }), "");
+  after(5, { b: 2000 });
+  assertEquals(after(16, { b: 2000 }), "b");
+});
