@@ -11,6 +11,8 @@ import { findPartition, findTopic, topicNames, UNKNOWN_ID } from "./topics.ts";
 /** Once the listener buffers this many response bytes, new fetches are limited to `SMALL_BYTES`. */
 const SHARED_BYTES = 128 * 1024 * 1024;
 const SMALL_BYTES = 64 * 1024;
+/** Below this many response bytes, a fetch does not wait behind the readers of other protocols. */
+const OWN_BYTES = 16 * 1024 * 1024;
 /** From this version on, a request names its topics by id. */
 const BY_ID_VERSION = 13;
 
@@ -44,7 +46,9 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
         const read = reads[at] = prepared(reads[at]!, budget) ?? reads[at]!;
         if (read.isDue) {
           if (!needsTurn(read, budget)) await read.fill(budget, broker);
-          else if (heldBytes >= SMALL_READ_BYTES && memory.mustWait) isRefused = true;
+          else if (kafka.responseBytes < OWN_BYTES && !memory.isNearExhaustion) {
+            await readAtOnce(read, budget, call);
+          } else if (heldBytes >= SMALL_READ_BYTES && memory.mustWait) isRefused = true;
           else if (!isRefused) {
             const filled = await readInTurn(read, budget, call);
             isRefused = filled === null;
@@ -83,6 +87,23 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
 function needsTurn(read: PartitionRead, budget: ResponseBudget): boolean {
   if (read.count > 0 || (!budget.isEmpty && budget.bytes < LARGE_BYTES)) return false;
   return (read.dueBytes ?? Infinity) >= LARGE_BYTES;
+}
+
+/** Reads a partition, which counts among the listener's responses meanwhile. */
+async function readAtOnce(
+  read: PartitionRead,
+  budget: ResponseBudget,
+  { kafka }: Call,
+): Promise<void> {
+  // The first record is read whatever the limits, so these may understate it.
+  const allowedBytes = Math.min(budget.bytes, read.wanted.partitionMaxBytes);
+  const reservedBytes = Math.max(allowedBytes, OWN_BYTES / 8);
+  kafka.responseBytes += reservedBytes;
+  try {
+    await read.fill(budget, kafka.broker);
+  } finally {
+    kafka.responseBytes -= reservedBytes;
+  }
 }
 
 /** Reads a partition once there is memory for it; `null` if there was none in time. */

@@ -122,8 +122,8 @@ export class SendMemory {
   readonly measures = { wait: 0, rewind: 0, disconnect: 0 };
   readonly queues: Set<QueueOwner> = new Set();
   readonly #process: ProcessMemory;
-  /** Enough that a few slow backups do not stop a fast one. */
-  readonly #backups = new SendAccount(16 * SMALL_BYTES);
+  /** A page has a record of any size, and a few slow backups must not stop a fast one. */
+  readonly #backups = new SendAccount(64 * SMALL_BYTES);
   readonly #holds = new Set<Hold>();
   /** Oldest first. */
   readonly #waiting = new Set<WaitingRead>();

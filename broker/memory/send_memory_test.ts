@@ -227,12 +227,12 @@ Deno.test("no reader loses anything while the process has memory left", async ()
   memory.close();
 });
 
-Deno.test("all backups together hold sixteen small pages at most", async () => {
+Deno.test("all backups together start no small page once they hold 32 MiB", async () => {
   using _clock = new VirtualClock();
   const memory = memoryOf(4);
   holding(memory, 9);
   const started: number[] = [];
-  const pages = Array.from({ length: 20 }, (_, number) => {
+  const pages = Array.from({ length: 70 }, (_, number) => {
     const hold = emptyHold(new SendAccount());
     memory.joinBackups(hold);
     const read = (): Promise<void> => {
@@ -242,7 +242,7 @@ Deno.test("all backups together hold sixteen small pages at most", async () => {
     return memory.run(hold, { bytes: MIB, read, readIfSmall: () => read().then(() => true) });
   });
   await pass(500);
-  assertEquals(started.length, 16);
+  assertEquals(started.length, 64);
   memory.close();
   await Promise.all(pages);
 });
