@@ -106,7 +106,7 @@ export interface ConnectOptions {
   readonly tracing?: boolean;
   /**
    * Send a cache key's writes without waiting for its earlier touches; default false. A busy key is
-   * then faster, but a lost connection leaves more of its calls with an unknown outcome.
+   * then faster, but a lost connection fails more of its writes and touches.
    */
   readonly pipelineTouches?: boolean;
   /** Default timeout of a call in milliseconds; default 30 000. */

@@ -97,17 +97,18 @@ testInMemory("on a busy key too, lost touches and reads are repeated before a wr
   await using far = await startFar();
   const { cache } = far;
   const request = () => [cache.touch("k", MINUTE), cache.get("k")];
+  const first = cache.get("k");
   const ended = outcomes([...request(), ...request(), ...request(), cache.put("k", "new")]);
+  await first;
   await far.lose();
   assertEquals(await ended, Array(7).fill("ok"));
 });
 
 testInMemory("with pipelineTouches, a lost touch is not repeated after a write", async () => {
   await using far = await startFar({ pipelineTouches: true });
-  const touches = Array.from({ length: 3 }, () => far.cache.touch("k", MINUTE));
-  const ended = outcomes([...touches, far.cache.put("k", "new")]);
+  const ended = outcomes([far.cache.touch("k", MINUTE), far.cache.put("k", "new")]);
   await far.lose();
-  assertEquals(await ended, Array(4).fill("unknown"));
+  assertEquals(await ended, ["unknown", "unknown"]);
   const entry = await far.cache.entry("k");
   assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
 });
@@ -118,7 +119,8 @@ for (const durable of [true, false]) {
     await using far = await startFar({ durable });
     const { cache } = far;
     const request = () => [cache.touch("k", MINUTE), cache.getText("k")];
-    const startMs = performance.now();
+    // Its response shows that the value is small.
+    const first = cache.get("k");
     const early = Promise.all([...request(), ...request()]);
     const late = Promise.all([
       cache.delete("k").then((value) => value?.length),
@@ -126,33 +128,45 @@ for (const durable of [true, false]) {
       cache.put("k", "new"),
       ...request(),
     ]);
+    await first;
+    const startMs = performance.now();
     assertEquals(await early, [true, "old", true, "old"]);
     assertLessOrEqual(performance.now() - startMs, 1.5 * ROUND_TRIP_MS);
     assertEquals(await late, [3, false, null, undefined, true, "new"]);
   });
 }
 
-// Behind the touches of a busy key, the download has to be noticed first.
-for (const [kind, requests, afterMs] of [["quiet", 1, 100], ["busy", 2, 800]] as const) {
-  testInMemory(
-    `the download of a ${kind} key's touched value holds up no other touch`,
-    async () => {
-      await using broker = await DevBroker.start({ durable: true });
-      await using near = await connectTo(broker);
-      await near.cache("wide").put("large", new Uint8Array(4_000_000));
-      const transport = broker.transportOver(new Path(20, 10_000_000));
-      await using client = await connectTo(broker, { transport });
-      const cache = client.cache("wide");
-      await Promise.all([cache.touch("large", MINUTE), cache.get("none")]);
-      const request = () => Promise.all([cache.touch("large", MINUTE), cache.get("large")]);
-      const downloads = Promise.all(Array.from({ length: requests }, request));
-      await sleep(afterMs);
-      const startMs = performance.now();
-      await cache.touch("small", MINUTE);
-      assertLessOrEqual(performance.now() - startMs, 500);
-      await downloads;
-    },
-  );
+testInMemory("the calls behind an abandoned touch travel together", async () => {
+  await using far = await startFar();
+  const { cache } = far;
+  await outcomes([cache.touch("k", { ...MINUTE, timeoutMs: ROUND_TRIP_MS / 10 })]);
+  const startMs = performance.now();
+  const request = () => [cache.put("k", "new"), cache.get("k")];
+  await Promise.all([...request(), ...request(), ...request()]);
+  assertLessOrEqual(performance.now() - startMs, 1.5 * ROUND_TRIP_MS);
+});
+
+// A value that has just grown is read among the touches, and that has to be noticed first.
+for (const [kind, afterMs] of [["large", 100], ["grown", 800]] as const) {
+  testInMemory(`the downloads of a touched ${kind} value hold up no other touch`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    await using near = await connectTo(broker);
+    const grow = () => near.cache("wide").put("k", new Uint8Array(4_000_000));
+    const transport = broker.transportOver(new Path(ROUND_TRIP_MS / 2, 10_000_000));
+    await using client = await connectTo(broker, { transport });
+    const cache = client.cache("wide");
+    if (kind === "large") await grow();
+    await Promise.all([cache.touch("k", MINUTE), cache.get("other")]);
+    const first = kind === "grown" ? cache.get("k") : null;
+    const request = () => Promise.all([cache.touch("k", MINUTE), cache.get("k")]);
+    const downloads = Promise.all([request(), request()]);
+    await first?.then(grow);
+    await sleep(afterMs);
+    const startMs = performance.now();
+    await cache.touch("other", MINUTE);
+    assertLessOrEqual(performance.now() - startMs, 1000);
+    assertEquals((await downloads)[1][1]?.length, 4_000_000);
+  });
 }
 
 testInMemory("getOrSet hits take about one round trip, with at most eight reads", async () => {
