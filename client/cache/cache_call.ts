@@ -76,6 +76,8 @@ export interface SendingStream {
   readonly isForTouches: boolean;
   /** Whether `call` or an earlier request is unanswered, even if its caller has given up. */
   owes(call: CacheCall): boolean;
+  /** Whether the oldest request has waited much longer than a round trip. */
+  isLate(nowMs: number): boolean;
   /** Whether `call` may be sent behind `last` with `follows`. */
   keepsOrderOf(call: CacheCall, last: CacheCall): boolean;
   send(call: CacheCall, requestId: number, nowMs: number, follows?: number): void;

@@ -35,8 +35,6 @@ export class Turn<Call> {
 /** The unsettled calls on one key. */
 class Lane<Call> {
   running = 0;
-  /** How many of the running calls are touches. */
-  touches = 0;
   /** Whether the latest response has shown the key's value to be small. The host sets it. */
   isValueSmall = false;
   /** The turn that began last. */
@@ -383,13 +381,11 @@ function begin<Call>(turn: Turn<Call>): void {
   turn.run = continuesRun(turn) ? lane.last!.run : turn.number;
   turn.state = "running";
   lane.running++;
-  if (turn.kind === "touch") lane.touches++;
   lane.last = turn;
 }
 
 function stop<Call>(turn: Turn<Call>, state: "waiting" | "over"): void {
   if (turn.state === "running") turn.lane.running--;
-  if (turn.state === "running" && turn.kind === "touch") turn.lane.touches--;
   if (turn.isSent) turn.lane.sent--;
   turn.isSent = false;
   turn.state = state;

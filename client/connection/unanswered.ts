@@ -61,8 +61,13 @@ export class Unanswered<C extends PipelinedCall> {
 
   /** How much longer than a round trip the oldest request has waited while bytes kept arriving. */
   get delayMs(): number {
-    const { progressMs, carrier } = this.#channel;
-    return progressMs - (this.oldest?.sentMs ?? Infinity) - carrier.router.progress.roundTripMs;
+    return this.delayAt(this.#channel.progressMs);
+  }
+
+  /** How much longer than a round trip the oldest request had waited at `atMs`. */
+  delayAt(atMs: number): number {
+    const { roundTripMs } = this.#channel.carrier.router.progress;
+    return atMs - (this.oldest?.sentMs ?? Infinity) - roundTripMs;
   }
 
   push(call: C): void {

@@ -70,6 +70,30 @@ async function burstWithoutLeader(cluster: SimulatedCluster) {
 const QUOTA = { brokers: { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10" } };
 
 export const SCENARIOS: Scenarios = {
+  "a touched key is still read while the disk hangs": {
+    profile: { brokers: 1, replicas: 1 },
+    async run(cluster) {
+      await create(cluster, "cache", "sessions");
+      await using client = await cluster.connect();
+      const cache = client.cache("sessions");
+      const { volume } = cluster.brokers[0]!;
+      const limit = { timeoutMs: 500 };
+      await cache.put("session", "v");
+      let failedReads = 0;
+      const calls: Promise<unknown>[] = [];
+      for (let call = 0; call < 300; call++) {
+        volume.isHung = call >= 50;
+        calls.push(cache.get("session", limit).catch(() => call >= 150 && failedReads++));
+        if (call % 10 === 0) {
+          calls.push(cache.touch("session", { ttlMs: null, ...limit }).catch(() => {}));
+        }
+        await sleep(10);
+      }
+      await Promise.all(calls);
+      volume.isHung = false;
+      assertLess(failedReads, 15);
+    },
+  },
   "a touch delays no read of another key": {
     profile: { syncMs: 200 },
     async run(cluster) {
