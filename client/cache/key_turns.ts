@@ -35,7 +35,7 @@ export class Turn<Call> {
 /** The unsettled calls on one key. */
 class Lane<Call> {
   running = 0;
-  /** Whether the latest response has shown the key's value to be small. The host sets it. */
+  /** Whether the latest get or put has shown the key's value to be small. The host sets it. */
   isValueSmall = false;
   /** The turn that began last. */
   last: Turn<Call> | null = null;

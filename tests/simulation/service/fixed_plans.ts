@@ -61,6 +61,19 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
       lastsMs: 500,
     },
   },
+  "recovery: the reads and touches of a busy key catch up after a gap": {
+    plan: { ...ALONE, kinds: ["get", "touch"], rate: 400, disturbance: "gap", lastsMs: 500 },
+  },
+  "recovery: puts and touches with a short timeout outlive a crash": {
+    plan: {
+      ...ALONE,
+      kinds: ["put", "get", "touch"],
+      rate: 400,
+      deadline: 5,
+      disturbance: "crash",
+      lastsMs: 3000,
+    },
+  },
   "recovery: a busy counter follows its leader": {
     plan: { ...USUAL, kinds: ["count"], rate: 400 },
   },
