@@ -72,6 +72,7 @@ export interface CacheScope {
 export interface SendingStream {
   readonly broker: string;
   readonly usable: boolean;
+  readonly outstanding: number;
   /** Whether this is one of the streams for touches, which wait for an fsync. */
   readonly isForTouches: boolean;
   /** Whether `call` or an earlier request is unanswered, even if its caller has given up. */

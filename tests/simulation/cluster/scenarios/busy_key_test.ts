@@ -70,6 +70,26 @@ async function burstWithoutLeader(cluster: SimulatedCluster) {
 const QUOTA = { brokers: { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10" } };
 
 export const SCENARIOS: Scenarios = {
+  "touches that timed out in a backlog do not give a later put their TTL": {
+    profile: { brokers: 1, replicas: 1 },
+    async run(cluster) {
+      await create(cluster, "cache", "sessions");
+      await using client = await cluster.connect();
+      const cache = client.cache("sessions");
+      const { volume } = cluster.brokers[0]!;
+      await cache.put("session", "old");
+      await cache.touch("session", { ttlMs: null });
+      volume.isHung = true;
+      const touch = () => cache.touch("session", { ttlMs: 60_000, timeoutMs: 500 });
+      await Promise.allSettled(Array.from({ length: 600 }, touch));
+      const put = cache.put("session", "new");
+      await sleep(1000);
+      volume.isHung = false;
+      await put;
+      await sleep(3000);
+      assertEquals((await cache.entry("session"))?.remainingMs, null);
+    },
+  },
   "a touched key is still read while the disk hangs": {
     profile: { brokers: 1, replicas: 1 },
     async run(cluster) {
