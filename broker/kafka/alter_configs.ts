@@ -108,7 +108,15 @@ function valueAfter(
     return failure(ErrorCode.INVALID_CONFIG, "only a list can be appended to or subtracted from");
   }
   const items = itemsOf(before);
-  const given = itemsOf(value);
-  if (operation === OPERATION.append) return [...new Set([...items, ...given])].join();
-  return items.filter((item) => !given.includes(item)).join();
+  // As in Kafka, a list that was set with repeated items keeps them, and loses them one at a time.
+  const counts = new Map<string, number>();
+  for (const item of itemsOf(value)) counts.set(item, (counts.get(item) ?? 0) + 1);
+  if (operation === OPERATION.append) {
+    return [...items, ...new Set(counts.keys()).difference(new Set(items))].join();
+  }
+  return items.filter((item) => {
+    const count = counts.get(item) ?? 0;
+    counts.set(item, count - 1);
+    return count <= 0;
+  }).join();
 }

@@ -40,6 +40,22 @@ Deno.test("Kafka's administration requests", async (test) => {
     );
   });
 
+  await test.step("a list keeps its repeated items, and loses them one at a time", async () => {
+    const name = "leader.replication.throttled.replicas";
+    const topic = { resourceType: 2, resourceName: "listed" };
+    const change = async (configOperation: number, value: string) => {
+      const resources = [{ ...topic, configs: [{ name, value, configOperation }] }];
+      await kafka.ask("IncrementalAlterConfigs", { resources });
+      const { results } = await kafka.ask("DescribeConfigs", { resources: [topic] });
+      return results[0]!.configs.find((config) => config.name === name)!.value;
+    };
+    const [append, subtract] = [2, 3];
+    await create("listed");
+    await alter("listed", name, "0:1,0:1");
+    assertEquals(await change(append, "0:1,0:2,0:2"), "0:1,0:1,0:2");
+    assertEquals(await change(subtract, "0:1"), "0:1,0:2");
+  });
+
   await test.step("simultaneous changes of one topic are all kept", async () => {
     await create("shared");
     await using other = await KafkaClient.connect(broker.kafka);
