@@ -69,29 +69,54 @@ async function burstWithoutLeader(cluster: SimulatedCluster) {
 
 const QUOTA = { brokers: { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "10" } };
 
+const ALONE = { brokers: 1, replicas: 1 };
+
+/** In each cache, 600 touches of one key time out while the disk hangs, and a put follows. */
+async function putBehindLostTouches(
+  cluster: SimulatedCluster,
+  names: string[],
+  timeoutOf: (touch: number) => number,
+) {
+  for (const name of names) await create(cluster, "cache", name);
+  await using client = await cluster.connect();
+  const caches = names.map((name) => client.cache(name));
+  const { volume } = cluster.brokers[0]!;
+  for (const cache of caches) {
+    await cache.put("session", "old");
+    await cache.touch("session", { ttlMs: null });
+  }
+  volume.isHung = true;
+  const touches = caches.flatMap((cache) =>
+    Array.from(
+      { length: 600 },
+      (_, index) => cache.touch("session", { ttlMs: 60_000, timeoutMs: timeoutOf(index) }),
+    )
+  );
+  await Promise.allSettled(touches);
+  const puts = caches.map((cache) => cache.put("session", "new"));
+  await sleep(1000);
+  volume.slowMs = 50;
+  volume.isHung = false;
+  await Promise.all(puts);
+  await sleep(3000);
+  for (const cache of caches) assertEquals((await cache.entry("session"))?.remainingMs, null);
+}
+
 export const SCENARIOS: Scenarios = {
   "touches that timed out in a backlog do not give a later put their TTL": {
-    profile: { brokers: 1, replicas: 1 },
-    async run(cluster) {
-      await create(cluster, "cache", "sessions");
-      await using client = await cluster.connect();
-      const cache = client.cache("sessions");
-      const { volume } = cluster.brokers[0]!;
-      await cache.put("session", "old");
-      await cache.touch("session", { ttlMs: null });
-      volume.isHung = true;
-      const touch = () => cache.touch("session", { ttlMs: 60_000, timeoutMs: 500 });
-      await Promise.allSettled(Array.from({ length: 600 }, touch));
-      const put = cache.put("session", "new");
-      await sleep(1000);
-      volume.isHung = false;
-      await put;
-      await sleep(3000);
-      assertEquals((await cache.entry("session"))?.remainingMs, null);
-    },
+    profile: ALONE,
+    run: (cluster) => putBehindLostTouches(cluster, ["sessions"], () => 500),
+  },
+  "nor do they if another cache has a backlog on the same key": {
+    profile: ALONE,
+    run: (cluster) => putBehindLostTouches(cluster, ["sessions", "carts"], () => 500),
+  },
+  "nor do they if the first of them times out last": {
+    profile: ALONE,
+    run: (cluster) => putBehindLostTouches(cluster, ["sessions"], (touch) => touch ? 500 : 900),
   },
   "a touched key is still read while the disk hangs": {
-    profile: { brokers: 1, replicas: 1 },
+    profile: ALONE,
     async run(cluster) {
       await create(cluster, "cache", "sessions");
       await using client = await cluster.connect();
