@@ -63,9 +63,9 @@ export class AbandonedWrites {
     return writes?.findLast(({ work }) => isSameCache(work, request))?.work.stream ?? undefined;
   }
 
-  /** Whether an abandoned touch could overwrite the TTL of a write that is sent on `stream` now. */
-  wouldPassTouch({ effect, work }: CacheCall, stream: SendingStream): boolean {
-    if (this.#unreadTouches.size === 0 || effect === "read" || work.kind === "touch") return false;
+  /** Whether an abandoned touch could overwrite the TTL of a value that is sent on `stream` now. */
+  wouldPassTouch({ work }: CacheCall, stream: SendingStream): boolean {
+    if (this.#unreadTouches.size === 0 || work.value === null) return false;
     const touches = this.#unreadTouches.get(work.key) ?? [];
     return touches.some((touch) => {
       const ahead = touch.work.stream!;

@@ -3,6 +3,7 @@
 // quota or without a leader, each add is stored or refused.
 
 import type { ReconnectPolicy } from "@felix/client";
+import { shardForKey } from "@felix/wire";
 import { assertEquals, assertLess } from "@std/assert";
 import { sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
@@ -159,6 +160,70 @@ export const SCENARIOS: Scenarios = {
         assertLess(performance.now() - startMs, 90);
       }
       await Promise.all(requests);
+    },
+  },
+  "a counter does not wait for the lost touches of an entry with its key": {
+    profile: ALONE,
+    async run(cluster) {
+      await create(cluster, "cache", "sessions");
+      await using client = await cluster.connect();
+      const [cache, counters] = [client.cache("sessions"), client.counters("sessions")];
+      await cache.put("session", "v");
+      await cache.touch("session", { ttlMs: null });
+      await counters.add("session", 1);
+      cluster.brokers[0]!.volume.slowMs = 50;
+      const touch = () => cache.touch("session", { ttlMs: 60_000, timeoutMs: 20 });
+      await Promise.allSettled(Array.from({ length: 3000 }, touch));
+      const startMs = performance.now();
+      await counters.add("session", 1);
+      assertLess(performance.now() - startMs, 150);
+    },
+  },
+  "a shard without its quorum delays no touch of another": {
+    profile: { brokers: 4, replicas: 2 },
+    async run(cluster) {
+      await create(cluster, "cache", "sessions", { consistency: "Quorum", shards: 12 });
+      await using client = await cluster.connect();
+      const cache = client.cache("sessions");
+      const keys = Array.from({ length: 60 }, (_, key) => `session:${key}`);
+      const touch = (key: string) => cache.touch(key, { ttlMs: 60_000, timeoutMs: 500 });
+      await Promise.all(keys.map((key) => cache.put(key, "v")));
+      await Promise.all(keys.map(touch));
+      const hung = cluster.brokers[1]!;
+      const shards = (await cluster.assignments()).filter(({ stream }) => stream === "sessions");
+      const isHealthy = (key: string) => {
+        const { leader, replicas } = shards.find(({ shard }) =>
+          shard === shardForKey(new TextEncoder().encode(key), 12)
+        )!;
+        return ![leader, ...replicas].includes(hung.id);
+      };
+      hung.volume.isHung = true;
+      const results = await Promise.allSettled(keys.map(touch));
+      hung.volume.isHung = false;
+      assertEquals(results.map(({ status }) => status === "fulfilled"), keys.map(isHealthy));
+    },
+  },
+  "the streams for touches of many caches are limited, and most close afterwards": {
+    profile: ALONE,
+    async run(cluster) {
+      const names = Array.from({ length: 140 }, (_, index) => `sessions${index}`);
+      for (const name of names) await cluster.createCache(name);
+      await create(cluster, "cache", "last");
+      await using client = await cluster.connect();
+      const caches = names.map((name) => client.cache(name));
+      for (const cache of caches) await cache.put("session", "v");
+      const streams = () => client.connections().reduce((sum, { streams }) => sum + streams, 0);
+      await sleep(3000);
+      const before = streams();
+      const { volume } = cluster.brokers[0]!;
+      volume.isHung = true;
+      const touches = Promise.all(caches.map((cache) => cache.touch("session", { ttlMs: null })));
+      await sleep(1000);
+      assertEquals(streams() - before, 128);
+      volume.isHung = false;
+      assertEquals(await touches, names.map(() => true));
+      await sleep(3000);
+      assertEquals(streams() - before, 16);
     },
   },
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
