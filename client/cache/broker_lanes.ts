@@ -103,6 +103,13 @@ export class BrokerLanes {
     }
   }
 
+  /** Replaces the streams that use a publish connection; see `Broker.requestLink`. */
+  leaveStandIns(): void {
+    for (const { open } of this.#touches.flatMap(({ all }) => all)) {
+      for (const { isOnStandIn, channel } of open) if (isOnStandIn) channel.isSuperseded = true;
+    }
+  }
+
   #claimLane(route: Route, shard: number): TouchLane {
     let lane = this.#touches.find(({ load }) => load === 0);
     if (lane === undefined && this.#touches.length === MAX_TOUCH_LANES) {

@@ -226,6 +226,29 @@ export const SCENARIOS: Scenarios = {
       assertEquals(streams() - before, 16);
     },
   },
+  "a distant client's first touch waits for no dial, and later ones for no publish": {
+    profile: ALONE,
+    async run(cluster) {
+      const [{ process }] = await create(cluster, "cache", "sessions");
+      currentProcess()!.delaysMs.set(process.name, 50);
+      process.delaysMs.set(currentProcess()!.name, 50);
+      await using client = await cluster.connect();
+      const touch = () => client.cache("sessions").touch("session", { ttlMs: null });
+      const startMs = performance.now();
+      await touch();
+      assertLess(performance.now() - startMs, 350);
+      await sleep(2000);
+      await client.cache("sessions").stats();
+      await touch();
+      const used = client.connections().filter(({ streams }) => streams > 0);
+      assertEquals(used.map(({ role }) => role), ["event"]);
+      await sleep(500);
+      // The touch has taken the idle stream. Without a new one, this needs a third round trip.
+      const askedMs = performance.now();
+      await client.cache("sessions").stats();
+      assertLess(performance.now() - askedMs, 250);
+    },
+  },
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
   "a distant client's adds keep their order in a move": {
     run: (cluster) => moveUnderLoad(cluster, 20, 150),
