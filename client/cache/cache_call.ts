@@ -75,6 +75,8 @@ export interface SendingStream {
   readonly outstanding: number;
   /** Whether this is one of the streams for touches, which wait for an fsync. */
   readonly isForTouches: boolean;
+  /** Whether the stream uses a publish connection; see `Broker.requestLink`. */
+  readonly isOnStandIn: boolean;
   /** Whether `call` or an earlier request is unanswered, even if its caller has given up. */
   owes(call: CacheCall): boolean;
   /** Whether the oldest request has waited much longer than a round trip. */

@@ -12,12 +12,16 @@ import { currentProcess } from "../scheduler.ts";
 import { create, moveTo } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
-async function moveUnderLoad(cluster: SimulatedCluster, everyMs: number, roundTripMs: number) {
-  const [leader, second, third] = await create(cluster, "cache", "busy");
+function moveAway(cluster: SimulatedCluster, roundTripMs: number) {
   for (const { process } of cluster.brokers) {
     currentProcess()!.delaysMs.set(process.name, roundTripMs / 2);
     process.delaysMs.set(currentProcess()!.name, roundTripMs / 2);
   }
+}
+
+async function moveUnderLoad(cluster: SimulatedCluster, everyMs: number, roundTripMs: number) {
+  const [leader, second, third] = await create(cluster, "cache", "busy");
+  moveAway(cluster, roundTripMs);
   await using client = await cluster.connect();
   const cache = client.cache("busy");
   const counters = client.counters("busy");
@@ -229,9 +233,8 @@ export const SCENARIOS: Scenarios = {
   "a distant client's first touch waits for no dial, and later ones for no publish": {
     profile: ALONE,
     async run(cluster) {
-      const [{ process }] = await create(cluster, "cache", "sessions");
-      currentProcess()!.delaysMs.set(process.name, 50);
-      process.delaysMs.set(currentProcess()!.name, 50);
+      await create(cluster, "cache", "sessions");
+      moveAway(cluster, 100);
       await using client = await cluster.connect();
       const touch = () => client.cache("sessions").touch("session", { ttlMs: null });
       const startMs = performance.now();
@@ -247,6 +250,36 @@ export const SCENARIOS: Scenarios = {
       const askedMs = performance.now();
       await client.cache("sessions").stats();
       assertLess(performance.now() - askedMs, 250);
+    },
+  },
+  "a burst of touches needs one connection beside the first": {
+    profile: ALONE,
+    async run(cluster) {
+      await create(cluster, "cache", "sessions");
+      moveAway(cluster, 100);
+      await using client = await cluster.connect();
+      const cache = client.cache("sessions");
+      const touch = (_: unknown, key: number) => cache.touch(`session:${key}`, { ttlMs: null });
+      await Promise.all(Array.from({ length: 100 }, touch));
+      await sleep(1000);
+      assertEquals(client.connections().map(({ role }) => role).sort(), ["event", "publish"]);
+    },
+  },
+  "no put follows a touch on the publish connection": {
+    profile: ALONE,
+    async run(cluster) {
+      await create(cluster, "cache", "sessions");
+      moveAway(cluster, 100);
+      await using client = await cluster.connect({ pipelineTouches: true });
+      const cache = client.cache("sessions");
+      const gapMs = async () => {
+        const calls = [cache.touch("session", { ttlMs: null }), cache.put("session", "v")];
+        const ends = await Promise.all(calls.map((call) => call.then(() => performance.now())));
+        return ends[1]! - ends[0]!;
+      };
+      assertLess(100, await gapMs());
+      await sleep(2000);
+      assertLess(await gapMs(), 50);
     },
   },
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
