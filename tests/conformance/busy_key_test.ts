@@ -30,6 +30,9 @@ async function startFar({ durable = true, pipelineTouches = false } = {}) {
   );
   const cache = client.cache("wide");
   await cache.put("k", "old");
+  // The first touch uses the publish connection, until the one for requests is open.
+  await cache.touch("k", { ttlMs: null });
+  await sleep(5 * ROUND_TRIP_MS);
   await cache.touch("k", { ttlMs: null });
   const owned = stack.move();
   return {
