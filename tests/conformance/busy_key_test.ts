@@ -13,7 +13,7 @@ const ROUND_TRIP_MS = 200;
 const MINUTE = { ttlMs: 60_000 };
 
 /** A distant client whose cache streams are open, and a function that ends its connections. */
-async function startFar({ durable = true, pipelineTouches = false } = {}) {
+async function startFar({ durable = true, pipelineTouches = false, isSettled = true } = {}) {
   await using stack = new AsyncDisposableStack();
   const broker = stack.use(await DevBroker.start({ durable }));
   const path: Transport = broker.transportOver(new Path(ROUND_TRIP_MS));
@@ -32,8 +32,10 @@ async function startFar({ durable = true, pipelineTouches = false } = {}) {
   await cache.put("k", "old");
   // The first touch uses the publish connection, until the one for requests is open.
   await cache.touch("k", { ttlMs: null });
-  await sleep(5 * ROUND_TRIP_MS);
-  await cache.touch("k", { ttlMs: null });
+  if (isSettled) {
+    await sleep(5 * ROUND_TRIP_MS);
+    await cache.touch("k", { ttlMs: null });
+  }
   const owned = stack.move();
   return {
     client,
@@ -95,6 +97,19 @@ testInMemory("a lost touch fails no write behind it, and is sent again first", a
   const entry = await cache.entry("k");
   assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
 });
+
+for (const pipelineTouches of [false, true]) {
+  const mode = pipelineTouches ? "with pipelineTouches" : "by default";
+  testInMemory(`a touch lost on the publish connection is sent again first, ${mode}`, async () => {
+    await using far = await startFar({ pipelineTouches, isSettled: false });
+    const { cache } = far;
+    const ended = outcomes([cache.touch("k", MINUTE), cache.put("k", "new")]);
+    await far.lose();
+    assertEquals(await ended, ["ok", "ok"]);
+    const entry = await cache.entry("k");
+    assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
+  });
+}
 
 testInMemory("on a busy key too, lost touches and reads are repeated before a write", async () => {
   await using far = await startFar();

@@ -300,6 +300,20 @@ test("no put overtakes one of its key that has timed out", async ({ near, far })
   assertEquals((await near.cache("wide").get("key"))?.length, 5);
 });
 
+test("nor if a put of that key in another cache has timed out since", async ({ near, far }) => {
+  const client = await far(new Path(200, 2 * MEGABIT));
+  const [cache, other] = [client.cache("wide"), client.cache("sessions")];
+  await Promise.all([cache.get("key"), other.get("key")]);
+  const large = assertRejects(() => cache.put("key", LARGE, { timeoutMs: 2000 }));
+  // This get opens the detour, which the small put takes just before the large one times out.
+  await Promise.all([other.get("key"), sleep(1950)]);
+  await assertRejects(() => other.put("key", "v", { timeoutMs: 100 }), OutcomeUnknownError);
+  await large;
+  await cache.put("key", "later");
+  await sleep(20_000);
+  assertEquals((await near.cache("wide").get("key"))?.length, 5);
+});
+
 test("a lock leaves a connection that a download has clogged", async ({ broker, near, far }) => {
   await near.cache("wide").put("large", LARGE);
   const path = new Path(200, MEGABIT);
