@@ -15,7 +15,9 @@ export function isUnderway(call: CacheCall): boolean {
 }
 
 function mayBeUnread(call: CacheCall): boolean {
-  return call.work.stream!.outstanding >= UNREAD_REQUESTS && isUnderway(call);
+  const { outstanding, isOnStandIn } = call.work.stream!;
+  // On a publish connection, an upload may hold the request back.
+  return (isOnStandIn || outstanding >= UNREAD_REQUESTS) && isUnderway(call);
 }
 
 function isSameCache(one: CacheRequest, other: CacheRequest): boolean {

@@ -164,6 +164,45 @@ testInMemory("the calls behind an abandoned touch travel together", async () => 
   assertLessOrEqual(performance.now() - startMs, 1.5 * ROUND_TRIP_MS);
 });
 
+testInMemory("no put overtakes a touch that has timed out on the publish connection", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const path = broker.transportOver(new Path(ROUND_TRIP_MS));
+  let upload: Promise<void> | undefined;
+  let dials = 0;
+  // As in TCP's one queue, an upload delays all writes of the first connection.
+  const connect: Transport["connect"] = async (to) => {
+    const connection = await path.connect(to);
+    if (dials++ > 0) return connection;
+    const open = connection.openBidirectional.bind(connection);
+    connection.openBidirectional = async () => {
+      const stream = await open();
+      const write = stream.write.bind(stream);
+      stream.write = async (bytes) => {
+        await upload;
+        return write(bytes);
+      };
+      return stream;
+    };
+    return connection;
+  };
+  await using client = await connectTo(broker, { transport: { ...path, connect } });
+  const cache = client.cache("wide");
+  await cache.put("k", "old");
+  await cache.touch("other", MINUTE);
+  upload = sleep(2000);
+  assertEquals(await outcomes([cache.touch("k", { ...MINUTE, timeoutMs: 700 })]), ["unknown"]);
+  await cache.put("k", "new");
+  await sleep(3000);
+  assertEquals((await cache.entry("k"))?.remainingMs, null);
+});
+
+testInMemory("close() waits for a touch", async () => {
+  await using far = await startFar();
+  const touch = far.cache.touch("k", MINUTE);
+  await far.client.close();
+  assertEquals(await touch, true);
+});
+
 // A value that has just grown is read among the touches, and that has to be noticed first.
 for (const [kind, afterMs] of [["large", 100], ["grown", 800]] as const) {
   testInMemory(`the downloads of a touched ${kind} value hold up no other touch`, async () => {
