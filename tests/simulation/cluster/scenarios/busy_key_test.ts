@@ -265,6 +265,19 @@ export const SCENARIOS: Scenarios = {
       assertEquals(client.connections().map(({ role }) => role).sort(), ["event", "publish"]);
     },
   },
+  "idle streams for touches leave their connection to subscriptions": {
+    profile: ALONE,
+    async run(cluster) {
+      await create(cluster, "stream", "orders");
+      await create(cluster, "cache", "sessions", { shards: 16 });
+      await using client = await cluster.connect();
+      const cache = client.cache("sessions");
+      const touch = (_: unknown, key: number) => cache.touch(`session:${key}`, { ttlMs: null });
+      await Promise.all(Array.from({ length: 100 }, touch));
+      for (let count = 0; count < 60; count++) await client.stream("orders").subscribe();
+      assertEquals(client.connections().filter(({ role }) => role === "event").length, 1);
+    },
+  },
   "no put follows a touch on the publish connection": {
     profile: ALONE,
     async run(cluster) {
