@@ -167,7 +167,7 @@ testInMemory("the calls behind an abandoned touch travel together", async () => 
 testInMemory("no put overtakes a touch that has timed out on the publish connection", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const path = broker.transportOver(new Path(ROUND_TRIP_MS));
-  let upload: Promise<void> | undefined;
+  let upload = Promise.resolve();
   let dials = 0;
   // As in TCP's one queue, an upload delays all writes of the first connection.
   const connect: Transport["connect"] = async (to) => {
