@@ -10,6 +10,7 @@ import * as v8 from "./recipes/9825f81.ts";
 import * as v5 from "./recipes/9c3673e.ts";
 import * as v0 from "./recipes/a769997.ts";
 import * as v2 from "./recipes/baf0b31.ts";
+import * as v9 from "./recipes/c7887dd.ts";
 import * as v7 from "./recipes/df9b334.ts";
 import * as v4 from "./recipes/f3f60c3.ts";
 import * as v6 from "./recipes/ff2336a.ts";
@@ -57,6 +58,7 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "an outbox in 0.8.0": [v8.outbox, ["0 true", "fulfilled"]],
   "event sourcing in 0.8.0": [v8.eventSourcing, ["OffsetMismatchError"]],
   "typed values in 0.8.0": [v8.typedValues, ["21"]],
+  "a form and its stored value in 0.9.0": [v9.storedForm, ["999"]],
 };
 
 function textOf(value: unknown): string {
