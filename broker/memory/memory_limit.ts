@@ -27,7 +27,9 @@ function readOrEmpty(path: string): string {
 /** The lowest limit of this process's cgroup and of its ancestors; `Infinity` if none has one. */
 export function containerLimitBytes(read: (path: string) => string = readOrEmpty): number {
   const own = read("/proc/self/cgroup");
-  let limitBytes = Infinity;
+  // Under v1 the kernel reports the limit of ancestors that are not mounted, such as an ECS task.
+  const stat = read("/sys/fs/cgroup/memory/memory.stat");
+  let limitBytes = Number(/^hierarchical_memory_limit (\d+)/m.exec(stat)?.[1] ?? Infinity);
   for (const { line, root, file } of HIERARCHIES) {
     const names = line.exec(own)?.[1]?.split("/").filter(Boolean) ?? [];
     // The root counts too, because Docker mounts a container's own cgroup there.

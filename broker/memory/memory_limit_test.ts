@@ -22,3 +22,13 @@ Deno.test("under cgroup v1, the limit may be in an ancestor or at the root", () 
   assertEquals(limitOf(own, { "memory/task/memory.limit_in_bytes": "5\n" }), 5);
   assertEquals(limitOf(own, { "memory/memory.limit_in_bytes": "7\n" }), 7);
 });
+
+Deno.test("under cgroup v1, memory.stat has the limit of an ancestor that is not mounted", () => {
+  const own = "4:memory:/ecs/task/container\n";
+  const files = {
+    "memory/memory.limit_in_bytes": "9223372036854771712\n",
+    "memory/memory.stat": "rss 1\nhierarchical_memory_limit 5\nhierarchical_memsw_limit 9\n",
+  };
+  assertEquals(limitOf(own, files), 5);
+  assertEquals(limitOf(own, { ...files, "memory/ecs/memory.limit_in_bytes": "3\n" }), 3);
+});
