@@ -27,6 +27,7 @@ const USUAL: Plan = {
   downloadBytes: 4_000_000,
   residentMiB: 200,
   rest: "off",
+  addresses: "all",
 };
 
 const ALONE: Plan = { ...USUAL, brokers: 1, disturbance: "reset" };
@@ -102,6 +103,9 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   },
   "order: publishes keep their order in a move": {
     plan: { ...USUAL, rate: 400 },
+  },
+  "order: publishes with ids keep their order when the leader leaves the only address": {
+    plan: { ...USUAL, kinds: ["withId"], addresses: "leader" },
   },
   "isolation: slow downloads delay no small read": {
     plan: CROWD,

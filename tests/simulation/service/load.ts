@@ -27,7 +27,7 @@ export class SteadyLoad {
   static async start(cluster: SimulatedCluster, plan: Plan): Promise<SteadyLoad> {
     // By default a put waits for the touches of its key, which cannot keep the pace of a busy key.
     const pipelineTouches = plan.kinds.includes("touch") && plan.kinds.includes("put");
-    const client = await cluster.connect({ pipelineTouches });
+    const client = await cluster.connect({ pipelineTouches, ...await seedOf(cluster, plan) });
     let producer: IdempotentProducer;
     if (plan.kinds.includes("producer")) producer = await client.stream(RESOURCE).producer();
     const load = new SteadyLoad({ client, producer: () => producer });
@@ -77,4 +77,12 @@ export class SteadyLoad {
     this.#inFlight.add(ended);
     return ended;
   }
+}
+
+/** The option that gives the client a single address, if the plan asks for that. */
+async function seedOf(cluster: SimulatedCluster, plan: Plan): Promise<{ addresses?: string }> {
+  if (plan.addresses === "all") return {};
+  const leader = await cluster.leaderOf(RESOURCE);
+  const follower = cluster.brokers.find((broker) => broker !== leader) ?? leader;
+  return { addresses: (plan.addresses === "leader" ? leader : follower).address };
 }

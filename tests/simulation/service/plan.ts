@@ -19,6 +19,9 @@ export type DisturbanceName = typeof DISTURBANCES[number];
 const DISK_LOADS = ["none", "eachShard", "busyShard"] as const;
 export type DiskLoad = typeof DISK_LOADS[number];
 
+/** The brokers that the client is configured with: all, or one that leads or follows at first. */
+const ADDRESSES = ["all", "leader", "follower"] as const;
+
 /** One seed in this many also waits for the cluster to come to rest. */
 export const LONG_EVERY = 16;
 
@@ -43,6 +46,8 @@ export interface Plan {
   readonly residentMiB: number;
   /** Unless `off`, the run continues for minutes with this load on the disks. */
   readonly rest: "off" | DiskLoad;
+  /** The client discovers the addresses that it is not given, and can reach them. */
+  readonly addresses: typeof ADDRESSES[number];
 }
 
 /** Whether the operator causes the disturbance, so that the cluster can prepare for it. */
@@ -75,6 +80,7 @@ export function planOf(seed: number, fixed: Partial<Plan> = {}): Plan {
     downloadBytes: random.pick([1_000_000, 4_000_000]),
     residentMiB: random.pick([200, 340]),
     rest: seed % LONG_EVERY === 0 ? random.pick(DISK_LOADS) : "off",
+    addresses: random.pick(ADDRESSES),
     ...fixed,
   };
   return isPlanned(disturbance) || plan.rest !== "off" ? { ...plan, brokers: 3 } : plan;
@@ -107,6 +113,7 @@ function parseMember(name: string, value: string): unknown {
   };
   if (name === "disturbance") return oneOf(DISTURBANCES, value);
   if (name === "rest") return oneOf(["off", ...DISK_LOADS], value);
+  if (name === "addresses") return oneOf(ADDRESSES, value);
   if (name === "kinds") {
     const kinds = value.split("+").map((kind) => oneOf(Object.keys(KINDS) as KindName[], kind));
     if (new Set(kinds.map((kind) => KINDS[kind].family)).size === 1) return kinds;

@@ -1,11 +1,11 @@
 // Plain publishes keep their call order while a shard changes its leader (spec/wire.md §4.4).
 
-import type { FelixClient } from "@felix/client";
+import type { ConnectOptions, FelixClient } from "@felix/client";
 import { assertEquals, assertLess, assertRejects } from "@std/assert";
 import { sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
-import type { Scenarios } from "../scenario.ts";
+import type { Scenario, Scenarios } from "../scenario.ts";
 import { currentProcess } from "../scheduler.ts";
 import { create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
@@ -56,6 +56,64 @@ async function outOfReach(cluster: SimulatedCluster): Promise<void> {
   await failed;
 }
 
+/** Listens at `NOWHERE`, and ends each handshake after `delayMs`. */
+async function startRefusingProxy(cluster: SimulatedCluster, delayMs: number): Promise<void> {
+  const transport = cluster.scheduler.network.transport(currentProcess()!);
+  const proxy = await transport.listen({ hostname: "", port: 1, cert: "", key: "", alpn: [] });
+  void (async () => {
+    for (;;) {
+      const dial = await proxy.accept();
+      if (!dial) return;
+      setTimeout(() => dial.refuse(), delayMs);
+    }
+  })();
+}
+
+/** Clients with one address make calls that only the leader serves, while the leader is full. */
+function atConnectionLimit(reachesThird: boolean): Scenario {
+  return {
+    settings: { brokers: { FELIX_MAX_CLIENT_CONNECTIONS: "8" } },
+    async run(cluster) {
+      const [leader, door, third] = await create(cluster, "stream", STREAM);
+      const options: Partial<ConnectOptions> = {
+        addresses: [door.address],
+        mapAddress: ({ host, port }) =>
+          !reachesThird && `${host}:${port}` === third.address ? NOWHERE : undefined,
+      };
+      const writer = (await cluster.connect(options)).stream(STREAM);
+      const reader = (await cluster.connect(options)).stream(STREAM);
+      const crowd = await fillConnections(cluster, leader);
+      const reading = reader.read();
+      const calls = [];
+      for (let id = 0; id < 60; id++) {
+        calls.push(writer.publish("once", { id, dedupeMs: 600_000 }));
+        await sleep(50);
+      }
+      await sleep(2000);
+      await Promise.all(crowd.map((each) => each.close()));
+      const freedMs = performance.now();
+      const offsets = (await Promise.all(calls)).map(({ offset }) => Number(offset));
+      assertLess(performance.now() - freedMs, 2500);
+      assertEquals(offsets, offsets.toSorted((one, other) => one - other));
+      await reading;
+    },
+  };
+}
+
+/** Connects clients to `broker` until it refuses one. */
+async function fillConnections(
+  cluster: SimulatedCluster,
+  broker: SimulatedBroker,
+): Promise<FelixClient[]> {
+  const options = { addresses: [broker.address], reconnect: { attempts: 1 } };
+  const clients = [];
+  for (;;) {
+    const client = await cluster.connect(options).catch(() => null);
+    if (client === null) return clients;
+    clients.push(client);
+  }
+}
+
 export const SCENARIOS: Scenarios = {
   "publishes keep their order through moves, and none fails": {
     async run(cluster) {
@@ -97,14 +155,29 @@ export const SCENARIOS: Scenarios = {
 
   "a publish with an id fails if a proxy refuses its leader's address, and stops no other": {
     async run(cluster) {
-      const transport = cluster.scheduler.network.transport(currentProcess()!);
-      const proxy = await transport.listen({ hostname: "", port: 1, cert: "", key: "", alpn: [] });
-      void (async () => {
-        for (let dial = await proxy.accept(); dial; dial = await proxy.accept()) dial.refuse();
-      })();
+      await startRefusingProxy(cluster, 0);
       await outOfReach(cluster);
     },
   },
+
+  "publishes are forwarded if a proxy ends the handshakes with their leader": {
+    async run(cluster) {
+      await startRefusingProxy(cluster, 300);
+      const [, door] = await create(cluster, "stream", STREAM);
+      const stream = (await behind(cluster, door)).stream(STREAM);
+      const calls = [];
+      for (let count = 0; count < 20; count++) {
+        calls.push(stream.publish("plain", { timeoutMs: 2000 }).then(() => [], (error) => error));
+        await sleep(250);
+      }
+      assertEquals((await Promise.all(calls)).flat(), []);
+    },
+  },
+
+  "calls wait in order for a leader at its connection limit": atConnectionLimit(true),
+
+  "calls wait in order for a leader at its connection limit, if no other broker is in reach":
+    atConnectionLimit(false),
 };
 
 Deno.test("publishes keep their order in a cluster", asSteps(import.meta.url, SCENARIOS));
