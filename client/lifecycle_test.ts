@@ -1,11 +1,14 @@
 // Closing, cancellation, disposal, hooks and logs (spec/client.md §15, §16; `client.*` of §22).
 // Leak sanitizers fail a test if a closed client leaves anything behind.
 
-import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertInstanceOf, assertLess, assertRejects } from "@std/assert";
+import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
+import { Client } from "./client.ts";
 import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
+import { parseAdvertisedAddress } from "./internal/address.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
-import { on, onPublish } from "./testing/scripts.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
+import { on, onPublish, reportingOwner } from "./testing/scripts.ts";
 import { test } from "../tests/scripted/virtual_time.ts";
 
 test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
@@ -50,6 +53,61 @@ test("close waits for in-flight calls", async () => {
   held[0]!();
   assertEquals((await publishing).offset, 3n);
   await closing;
+});
+
+test("close waits for calls that still need their connection", async () => {
+  await using broker = await ScriptedBroker.start();
+  const client = await connectTo(broker);
+  const sessions = client.cache("sessions");
+  const calls = Promise.all([
+    sessions.put("k", "v"),
+    sessions.getText("k"),
+    client.counters("sessions").add("visits", 1),
+  ]);
+  const [[, text, count]] = await Promise.all([calls, client.close()]);
+  assertEquals([text, count, client.metrics().connections.open], ["v", 1n, 0]);
+});
+
+test("close waits for a publish that needs a connection to its leader", async () => {
+  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
+  await using leader = await ScriptedBroker.start();
+  await using entry = await ScriptedBroker.start(reportingOwner(() => leader.address), {
+    features,
+  });
+  const client = await connectTo(entry);
+  const [{ broker }] = await Promise.all([client.stream("orders").publish("x"), client.close()]);
+  assertEquals([broker, client.metrics().connections.open], [leader.address, 0]);
+});
+
+test("close waits for calls that need another broker, because theirs has stopped", async () => {
+  await using first = await ScriptedBroker.start();
+  await using second = await ScriptedBroker.start();
+  const client = await connectTo([first, second]);
+  await first.stop();
+  await until(() => client.connections().length === 0);
+  const calls = [client.cache("sessions").put("k", "v"), client.stream("orders").publish("x")];
+  await Promise.all([...calls, client.close()]);
+  assertEquals([second.memory.texts("orders"), client.metrics().connections.open], [["x"], 0]);
+});
+
+test("close ends a dial at its deadline, and no dial starts afterwards", async () => {
+  await using broker = await ScriptedBroker.start();
+  await using other = await ScriptedBroker.start();
+  const client = await connectTo(broker, { dialTimeoutMs: 60_000 });
+  await broker.stop();
+  await until(() => client.connections().length === 0);
+  const put = assertRejects(() => client.cache("sessions").put("k", "v"), ClosedError);
+  const startMs = performance.now();
+  await client.close({ drainMs: 100 });
+  assertLess(performance.now() - startMs, 1000);
+  await put;
+  const { dialed } = client.metrics().connections;
+  const brokers = Client.brokersOf(client);
+  for (const each of [brokers.entry, brokers.broker(parseAdvertisedAddress(other.address)!)]) {
+    await assertRejects(() => each.anyLink(), ClosedError);
+  }
+  const { connections } = client.metrics();
+  assertEquals([connections.dialed, connections.open, other.connections.length], [dialed, 0, 0]);
 });
 
 test("if `close` times out, pending reads fail and writes' outcomes are unknown", async () => {

@@ -5,7 +5,6 @@
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { ConnectionError } from "../errors/classes.ts";
-import { clientClosed } from "../errors/broker_failure.ts";
 import type { BrokerInfo, ConnectionInfo } from "../types.ts";
 import { Broker } from "./broker.ts";
 import type { ClientCore } from "./client_core.ts";
@@ -25,6 +24,7 @@ export class BrokerSet {
   #discovered: readonly BrokerInfo[] = [];
   #entry: Broker;
   #reaching: Promise<Broker> | null = null;
+  #isClosed = false;
 
   /** Starts with the seeds; `onEntryChanged` is called on each connection to a new entry broker. */
   constructor(core: ClientCore, onEntryChanged: (entry: Broker) => void) {
@@ -85,6 +85,8 @@ export class BrokerSet {
       ? new Broker(this.#core, address, () => this.#isUnproven(address))
       : this.broker(seed);
     (seed === undefined ? this.#brokers : this.#aliases).set(address.text, broker);
+    // A late answer can name a new broker, which must not be dialled either.
+    if (this.#isClosed) void broker.close();
     return broker;
   }
 
@@ -114,7 +116,6 @@ export class BrokerSet {
     const order = this.#order();
     try {
       const broker = await firstToAnswer(order, async (broker, isLate) => {
-        if (this.#core.closed) throw clientClosed("connect");
         const link = await broker.anyLink();
         if (isLate()) link.retireUnused();
         return broker;
@@ -131,8 +132,9 @@ export class BrokerSet {
     }
   }
 
-  /** Closes all connections; resolves once they have ended. */
+  /** Closes all connections, and lets no further dial start; resolves once they have ended. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([...this.#brokers.values()].map((broker) => broker.close()));
   }
 

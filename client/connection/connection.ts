@@ -5,7 +5,7 @@ import type { CloseInfo, Connection } from "@felix/transport";
 import { isIpLiteral } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError, ConnectionError, OverloadedError, TimeoutError } from "../errors/classes.ts";
+import { ConnectionError, OverloadedError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { servedFeatures } from "../config/features.ts";
 import type { Negotiated } from "../config/features.ts";
@@ -414,7 +414,6 @@ export async function dial(
         `Deno's QUIC ignores the option windows: use transport "tcp"`,
       );
     }
-    if (core.closed) throw new ClosedError({ message: "client closed", operation: "connect" });
     const link = new Link({ core, broker: address.text, role, connection, observer });
     const negotiated = await guard.wait(link.begin());
     if (!link.open) throw endedAtOnce("connect", address.text);

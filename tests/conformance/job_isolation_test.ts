@@ -46,6 +46,14 @@ Deno.test("close waits for adds that are still in flight", async () => {
   assertEquals((await other.queue("events").counts()).waiting, 4);
 });
 
+Deno.test("close waits for adds that still need their connection", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const calls = [client.queue("events").add(1), client.stream("events").publish("2", LATER)];
+  await Promise.all([...calls, client.close({ drainMs: 600_000 })]);
+  assertEquals(client.metrics().connections.open, 0);
+});
+
 Deno.test("2,000 pending result() calls each resolve correctly and delay no others", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
