@@ -4,16 +4,17 @@
 
 import { ErrorCode, KafkaError, NO_HEADERS } from "@felix/kafka";
 import type { BatchWriter, KafkaHeader, KafkaRecord } from "@felix/kafka";
+import { KAFKA_STAMP } from "@felix/wire/internal";
 import { isUtf8 } from "node:buffer";
 import { RECORD_PREFIX_BYTES, type RecordBatch } from "../core/mod.ts";
 
-const NAME = new TextEncoder().encode("felix.kafka");
+const NAME = new TextEncoder().encode(KAFKA_STAMP.name);
 /** The length of `felix.`, the prefix of reserved header names. */
 const RESERVED_BYTES = 6;
-const NULL_VALUE = 1;
-const APPEND_TIME = 2;
+const NULL_VALUE = KAFKA_STAMP.nullValue;
+const APPEND_TIME = KAFKA_STAMP.appendTime;
 /** Size of the flags and the timestamp in the `felix.kafka` header's value. */
-const VALUE_BYTES = 9;
+const VALUE_BYTES = KAFKA_STAMP.bytes;
 /** Size of the `felix.kafka` header. */
 const HEADER_BYTES = 2 + NAME.length + 4 + VALUE_BYTES;
 /** Size of a stored record's key and headers if it has only the `felix.kafka` header. */

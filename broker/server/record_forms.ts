@@ -86,6 +86,11 @@ export function jsonBatchOf(
 /** Why a shard refuses a batch; `null` if it accepts it. */
 export function batchRefusal(shard: StreamShard, batch: RecordBatch): Refusal | null {
   if (batch.blocks && hasReservedHeader(batch.blocks)) return REFUSAL.reservedHeader;
+  return sizeRefusal(shard, batch);
+}
+
+/** Why a shard has no room for a batch, or for one of its records; `null` if it has. */
+export function sizeRefusal(shard: StreamShard, batch: RecordBatch): Refusal | null {
   if (shard.log?.isOverfull) return REFUSAL.overfull;
   if (publisherBytes(shard, batch) > 2 * MAX_RECORD_BYTES) return REFUSAL.tooManyRecords;
   const mayBeTooLarge = bodyBytes(batch) > MAX_RECORD_BYTES;

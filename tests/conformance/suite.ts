@@ -47,6 +47,7 @@ import "./job_recovery_test.ts";
 import "./job_request_test.ts";
 import "./job_steps_slow_test.ts";
 import "./jobs_test.ts";
+import "./kafka_stamps_test.ts";
 import "./key_limit_test.ts";
 import "./key_memory_test.ts";
 import "./key_rights_test.ts";

@@ -3,16 +3,18 @@
 // never forwarded.
 
 import { encodeCommitBody, encodeTrimBody } from "@felix/storage";
+import { hasReservedHeader } from "@felix/wire";
 import type { CommitMessage, Message, PublishIfMessage, TrimBeforeMessage } from "@felix/wire";
-import type { LogCondition, PublishOutcome, StreamShard } from "../../core/mod.ts";
+import type { LogCondition, PublishOutcome, RecordBatch, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
 import { isRedirectedForShutdown } from "../redirect.ts";
 import { keyRefusal } from "../key_limit.ts";
 import { LogIdentity } from "../log_identity.ts";
 import type { ClientInfo } from "../negotiation.ts";
+import { reservedHeaderRefusal } from "./kafka_stamps.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
-import { batchRefusal, featureRefusal, jsonBatchOf, publisherOn } from "../record_forms.ts";
+import { featureRefusal, jsonBatchOf, publisherOn, sizeRefusal } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { LogCall, Reply } from "../request_types.ts";
@@ -75,7 +77,7 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   const refusal = isRedirectedForShutdown(context, client)
     ? REFUSAL.draining
     : featureRefusal(context, batch.blocks ? "record_headers" : undefined) ??
-      batchRefusal(shard, batch);
+      headerRefusal(context, shard, request, batch) ?? sizeRefusal(shard, batch);
   if (refusal !== null) return refusal;
   // A trim frees space, so no quota refuses it.
   const overQuota = condition.kind === "trim"
@@ -92,6 +94,19 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   countWrite(context, client.tenant, batch.count, batch.payloadBytes, startedMs);
   const type = request.type === "commit" ? "commit_ok" : "publish_ok";
   return { type, request_id: request.request_id, offset: BigInt(outcome.offset) };
+}
+
+/** Why the reserved headers of a write are refused; `null` if it has none, or may have them. */
+function headerRefusal(
+  context: BrokerContext,
+  { stream: { definition: { tenant, namespace, stream: name } } }: StreamShard,
+  request: WriteRequest,
+  { blocks }: RecordBatch,
+): Refusal | null {
+  if (!blocks || !hasReservedHeader(blocks)) return null;
+  if (request.type !== "publish_if") return REFUSAL.reservedHeader;
+  const { kafka = {} } = context.catalog.shards.policyOf({ tenant, namespace, name });
+  return reservedHeaderRefusal(request, kafka, context.wallMs());
 }
 
 /** The refusal of a trim that would remove an unfinished or dead job; `null` if it would not. */
