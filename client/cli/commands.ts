@@ -27,6 +27,7 @@ import { INSPECT_COMMAND } from "./inspect_command.ts";
 import { JOB_COMMANDS } from "./queues/job_commands.ts";
 import { KAFKA_GROUP_COMMANDS } from "./queues/kafka_groups.ts";
 import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
+import { MIRROR_COMMANDS } from "./mirror/mirror_commands.ts";
 import { PUSH_COMMAND } from "./queues/push_command.ts";
 import { QUEUE_COMMANDS } from "./queues/queue_commands.ts";
 import { READ_COMMAND } from "./streams/read_command.ts";
@@ -61,6 +62,7 @@ const CONNECTED: readonly Command[] = [
   ...JOB_COMMANDS,
   ...QUEUE_COMMANDS,
   PUSH_COMMAND,
+  ...MIRROR_COMMANDS,
   ...GROUP_STATE_COMMANDS,
   ...GROUP_POSITION_COMMANDS,
   ...GROUP_SETTING_COMMANDS,
@@ -79,6 +81,7 @@ export const COMMANDS: readonly Command[] = [...CONNECTED, completionsCommand(CO
 
 /** Help summaries of command groups, by their leading words. */
 export const TOPICS: Readonly<Record<string, string>> = {
+  mirror: "stream mirrors: continuous copies of streams, as in another cluster",
   job: "single jobs",
   queue: "counts and limits of job queues",
   schedule: "recurring jobs",

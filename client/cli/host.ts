@@ -24,11 +24,19 @@ export interface CommandHost {
    * the handler.
    */
   onStop?(stop: () => void): () => void;
+  /** Serves a page of metrics over HTTP; absent in a host that cannot listen. */
+  readonly serveMetrics?: ServeMetrics | undefined;
   /** Starts the web console; absent in a program that does not include it. */
   readonly serveConsole?: ServeConsole | undefined;
   /** Loads the repair code; absent in a program that does not include the control plane. */
   readonly loadRepairs?: (() => Promise<ServerRepairs>) | undefined;
 }
+
+/** Serves `page()` at `/metrics` until it is disposed. Port 0 chooses a free port. */
+export type ServeMetrics = (
+  address: { readonly host: string; readonly port: number },
+  page: () => string,
+) => Promise<AsyncDisposable & { readonly url: string }>;
 
 /** Starts the web console on loopback, using the command's cluster and tokens. */
 export type ServeConsole = (options: {

@@ -17,6 +17,7 @@ import process from "node:process";
 import type { Recovery, RecoveryRequest, ServerRepairs } from "./cluster/server_repairs.ts";
 import { OutputClosedError } from "./host.ts";
 import type { ServeConsole } from "./host.ts";
+import { serveMetrics } from "./metrics_server.ts";
 import { runCommand } from "./run_command.ts";
 
 export type { Recovery, RecoveryRequest, ServeConsole, ServerRepairs };
@@ -84,6 +85,7 @@ export async function runFelix(
       writePrivateFile,
       read,
       onStop,
+      serveMetrics,
       serveConsole,
       loadRepairs,
     },

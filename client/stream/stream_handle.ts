@@ -38,6 +38,7 @@ import type { Publisher } from "../publish/publisher.ts";
 import type { PublishScope } from "../publish/publish_call.ts";
 import { onImpliedShard } from "../routing/implied_shard.ts";
 import type { Queries } from "../routing/queries.ts";
+import type { Route } from "../routing/route.ts";
 import type { Routes } from "../routing/routes.ts";
 import { namedShard } from "../routing/shard_choice.ts";
 import { askDurability, askRouting, shardOfKey } from "../routing/stream_routing.ts";
@@ -178,6 +179,15 @@ export type BeforeClose = () => Promise<void>;
 /** The member of a stream's handle that holds its client's `BeforeClose` functions. */
 export const BEFORE_CLOSE = Symbol("beforeClose");
 
+/** The member of a stream's handle through which a stream mirror reads and writes records. */
+export const SHARD_ACCESS = Symbol("shardAccess");
+
+/** What a request to the leader of one of a stream's shards needs. */
+export interface ShardAccess {
+  readonly context: StreamParts;
+  readonly route: Route;
+}
+
 export class FelixStream implements StreamHandle {
   readonly namespace: string;
   readonly name: string;
@@ -196,6 +206,10 @@ export class FelixStream implements StreamHandle {
 
   get [BEFORE_CLOSE](): Set<BeforeClose> {
     return this.#parts.beforeClose;
+  }
+
+  get [SHARD_ACCESS](): ShardAccess {
+    return { context: this.#parts, route: this.#scope.route };
   }
 
   publish(payload: BytesLike, options: PublishOptions = {}): Promise<PublishResult> {

@@ -248,7 +248,7 @@ async function chooseNewest(
   }
   const readBack = async (shard: number, count: number, known?: Newest): Promise<Newest> => {
     const before = known?.before ?? end;
-    const answer = await ask(context, route, 0n, {
+    const answer = await askPage(context, route, 0n, {
       ...options,
       ...before !== undefined && { end: before },
       shard,
@@ -368,7 +368,7 @@ async function readFrom(
   from: Offset,
   options: PageOptions,
 ): Promise<StreamPage> {
-  const answer = await ask(context, route, from, options);
+  const answer = await askPage(context, route, from, options);
   const { records, next_offset: next, log_id: logId, is_end: isEnd } = answer;
   return {
     records: records.map(recordOf),
@@ -378,7 +378,8 @@ async function readFrom(
   };
 }
 
-async function ask(
+/** Reads a page of one shard as the broker sends it. */
+export async function askPage(
   context: LeaderContext,
   route: Route,
   from: Offset,

@@ -78,6 +78,7 @@ import "./send_memory_test.ts";
 import "./shards_test.ts";
 import "./slow_subscriber_test.ts";
 import "./stream_memory_test.ts";
+import "./stream_mirror_test.ts";
 import "./subject_history_test.ts";
 import "./subjects_test.ts";
 import "./subscribe_end_test.ts";

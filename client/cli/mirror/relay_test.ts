@@ -1,0 +1,299 @@
+// The rules of a stream mirror under faults (spec/mirror.md §1), on clusters in memory and a
+// virtual clock.
+
+import { encodeRecordBlock } from "@felix/wire";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { VirtualClock } from "../../../tests/support/virtual_clock.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import { toBytes } from "../../internal/bytes.ts";
+import { SYSTEM_CLOCK } from "./cluster.ts";
+import { promote } from "./promotion.ts";
+import { Relay, type RelayOptions } from "./relay.ts";
+import { findState, requireState } from "./state.ts";
+import { statusOf } from "./status.ts";
+import { MemoryCluster } from "./testing/memory_cluster.ts";
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+const failure = (code: string) => new FelixError(code, { message: code, operation: "test" });
+
+class World {
+  readonly source = new MemoryCluster();
+  readonly target = new MemoryCluster();
+  readonly from = this.source.create("orders");
+  readonly to = this.target.create("orders");
+  readonly ended = new AbortController();
+  readonly running: Promise<string>[] = [];
+  log = "";
+
+  /** Runs a relay. Resolves to `ok`, or to the reason or code of its failure. */
+  run(own: Partial<RelayOptions> = {}): Promise<string> {
+    const running = new Relay({
+      source: this.source,
+      target: this.target,
+      sourceStream: "orders",
+      targetStream: "orders",
+      subjects: [],
+      without: [],
+      keyToken: undefined,
+      skipsGaps: false,
+      isOnce: false,
+      clock: { ...SYSTEM_CLOCK, random: () => 0.5 },
+      signal: this.ended.signal,
+      log: (line) => this.log += `${line}\n`,
+      ...own,
+    }).run().then(() => "ok", (error) => `${error.detail?.reason ?? error.code ?? error}`);
+    this.running.push(running);
+    return running;
+  }
+
+  /** Publishes, and copies to the source's end. */
+  copy(...texts: string[]): Promise<string> {
+    this.source.log("orders").publish(...texts);
+    return this.run({ isOnce: true });
+  }
+
+  async status() {
+    return statusOf("orders", await requireState(this.target, "orders"), Date.now(), 10_000);
+  }
+}
+
+function test(name: string, body: (world: World) => Promise<void>): void {
+  Deno.test(name, async () => {
+    using clock = new VirtualClock();
+    const world = new World();
+    try {
+      await body(world);
+    } finally {
+      world.ended.abort();
+      await Promise.all(world.running);
+    }
+    clock.assertNoTimers();
+  });
+}
+
+/** Makes a cluster fail these requests, until the returned function is called. */
+function failing(cluster: MemoryCluster, requests: RegExp, code = "connection"): () => void {
+  cluster.before = (request) => {
+    if (requests.test(request)) throw failure(code);
+  };
+  return () => cluster.before = () => {};
+}
+
+test("rule 1: two relays copy each record once, through failovers of both ends", async (world) => {
+  const { from, to } = world;
+  world.run();
+  world.run();
+  for (let round = 0; round < 12; round++) {
+    from.publish(`${round}`);
+    if (round % 3 === 0) (round % 2 === 0 ? from : to).failOver();
+    await sleep(700);
+  }
+  await sleep(8000);
+  assertEquals(to.texts, from.texts);
+  assertEquals([(await world.status()).status, world.log], ["current", ""]);
+});
+
+test("rule 1: a write whose response is lost is not repeated", async (world) => {
+  failing(world.target, /appended/, "outcome_unknown");
+  assertEquals(await world.copy("a", "b"), "ok");
+  assertEquals(world.to.texts, ["a", "b"]);
+  assertMatch(world.log, /^shard 0: the target did not confirm a write; .* lost or repeated\n/);
+});
+
+test("rule 2: an idle relay copies again what the target has lost", async (world) => {
+  world.from.publish("a", "b", "c");
+  world.run();
+  await sleep(5000);
+  world.to.failOver(1);
+  await sleep(40_000);
+  assertEquals(world.to.texts, ["a", "b", "c"]);
+  assertMatch(world.log, /the target has lost writes .* copying again from offset 1\n/);
+});
+
+test("rule 2: lost copies whose originals are gone too are a gap", async (world) => {
+  await world.copy("a", "b");
+  world.to.failOver(0);
+  world.from.oldest = 1;
+  assertEquals(await world.copy("c"), "gap");
+  assertEquals([(await world.status()).shards[0]?.stopped, world.to.texts], ["gap", []]);
+});
+
+test("rule 2: the saved position serves a target that retention has emptied", async (world) => {
+  await world.copy("a", "b");
+  world.to.oldest = 2;
+  assertEquals([await world.copy("c"), world.to.texts], ["ok", ["c"]]);
+});
+
+test("rule 2: an emptied target stops the shard if the saved position is older", async (world) => {
+  await world.copy("a");
+  const restore = failing(world.target, /putIf/);
+  assertEquals(await world.copy("b"), "connection");
+  restore();
+  world.to.oldest = 2;
+  assertEquals([await world.copy("c"), world.to.texts], ["position_lost", []]);
+  assertEquals(await world.run({ isOnce: true, skipsGaps: true }), "ok");
+  assertEquals(world.to.texts, ["b", "c"]);
+});
+
+test("rule 3: a record with a forwarded origin does not rewind the mirror", async (world) => {
+  await world.copy("a", "b");
+  world.to.add(new Uint8Array(0), world.to.records[0]?.block);
+  assertEquals([await world.copy("c"), world.to.texts], ["target_written", ["a", "b", ""]]);
+  assertEquals((await world.status()).status, "stopped");
+});
+
+test("rules 4 and 9: another cluster with the same log id is not spliced in", async (world) => {
+  world.source.groups = [{ name: "__proto__", next: { 0: 1 } }];
+  await world.copy("a", "b");
+  await sleep(10);
+  const source = new MemoryCluster();
+  source.create("orders").publish("x", "y", "z");
+  source.groups = [{ name: "other", next: { 0: 3 } }];
+  assertEquals([await world.run({ source }), world.to.texts], ["source_changed", ["a", "b"]]);
+  world.to.oldest = 2;
+  assertEquals(await world.run({ source }), "source_changed", "also without a copy to compare");
+  assertEquals((await world.status()).groups.map(({ group }) => group), ["__proto__"]);
+  assertEquals([await world.copy("c"), (await world.status()).status], ["ok", "current"]);
+});
+
+test("rule 5: a source that loses copied records stops the shard", async (world) => {
+  await world.copy("a", "b");
+  world.from.failOver(1);
+  assertEquals([await world.copy("x", "y"), world.to.texts], ["source_changed", ["a", "b"]]);
+});
+
+test("rule 5: a recreated target stops the relay, and the next begins again", async (world) => {
+  world.from.publish("a");
+  const running = world.run();
+  await sleep(3000);
+  const to = world.target.create("orders");
+  world.from.publish("b");
+  assertEquals(await running, "target_recreated");
+  assertEquals(await findState(world.target, "orders"), null);
+  assertEquals([await world.copy(), to.texts], ["ok", ["a", "b"]]);
+});
+
+test("rule 5: a gap stops the shard, unless it may be skipped", async (world) => {
+  await world.copy("a");
+  world.from.oldest = 3;
+  assertEquals(await world.copy("b", "c", "d"), "gap");
+  assertMatch(world.log, /stopped \(gap\): .* offsets 1 to 2, .* pass --skip-gaps\n/);
+  assertEquals(await world.run({ isOnce: true, skipsGaps: true }), "ok");
+  assertEquals([world.to.texts, (await world.status()).shards[0]?.missed], [["a", "d"], 2]);
+});
+
+test("rule 5: an older target's refusal of a Kafka record names the remedy", async (world) => {
+  const headers = [{ name: "felix.kafka", value: new Uint8Array(9) }];
+  world.from.add(new Uint8Array(0), encodeRecordBlock({ headers }));
+  failing(world.target, /append/, "invalid_request");
+  assertEquals(await world.run(), "target_too_old");
+  assertMatch(world.log, /upgrade the target's brokers/);
+});
+
+test("rule 6: records that another relay has copied are no gap", async (world) => {
+  await world.copy("a");
+  const paused = Promise.withResolvers<void>();
+  const source = new MemoryCluster();
+  source.streams.set("orders", [world.from]);
+  world.run({ source });
+  await sleep(1000);
+  source.before = () => paused.promise;
+  failing(world.target, /putIf/);
+  await world.copy("b", "c");
+  world.from.oldest = 3;
+  paused.resolve();
+  world.from.publish("d");
+  await sleep(5000);
+  assertEquals(world.to.texts, ["a", "b", "c", "d"]);
+});
+
+test("rule 6: records that another relay has left out are no gap", async (world) => {
+  const without = ["other"];
+  const paused = Promise.withResolvers<void>();
+  const source = new MemoryCluster();
+  source.streams.set("orders", [world.from]);
+  world.run({ source, without });
+  await sleep(500);
+  source.before = () => paused.promise;
+  world.from.add(new Uint8Array(0), encodeRecordBlock({ key: toBytes("other", ""), headers: [] }));
+  await world.run({ isOnce: true, without });
+  world.from.oldest = 1;
+  await sleep(200);
+  paused.resolve();
+  world.from.publish("a");
+  await sleep(5000);
+  assertEquals([world.to.texts, world.log], [["a"], ""]);
+});
+
+test("rules 7 and 8: an outage, also at the start, is waited out as lag", async (world) => {
+  let restore = failing(world.source, /./);
+  assertEquals(await world.copy("a"), "connection", "except with `isOnce`");
+  world.run();
+  await sleep(60_000);
+  restore();
+  await sleep(5000);
+  assertEquals([world.to.texts, world.log], [["a"], "waiting: connection\n"]);
+  restore = failing(world.source, /./);
+  await sleep(60_000);
+  const { status, shards: [shard] } = await world.status();
+  assertEquals(status, "behind");
+  assert(shard?.lagMs && shard.lagMs >= 60_000 && shard.lagMs < 65_000);
+  restore();
+  await sleep(5000);
+  assertEquals((await world.status()).status, "current");
+  assertEquals(world.log.match(/shard 0: .*/g), [
+    "shard 0: waiting: connection",
+    "shard 0: copying again",
+  ]);
+});
+
+test("rule 7: `isOnce` fails if a shard or the groups cannot be read", async (world) => {
+  failing(world.target, /append/);
+  assertEquals(await world.copy("a"), "connection");
+  failing(world.target, /^$/);
+  failing(world.source, /groups/);
+  assertEquals([await world.copy(), world.to.texts], ["connection", ["a"]]);
+});
+
+test("rule 9: only a promotion starts a group, and it ends the relay", async (world) => {
+  world.from.failOver();
+  world.from.publish("a", "b");
+  world.source.groups = [{ name: "billing", next: { 0: 2 }, ordered: "shard" }];
+  const running = world.run();
+  await sleep(7000);
+  assertEquals(world.target.groups, []);
+  const { groups } = await promote(world.target, "orders");
+  assertEquals(groups, [{ group: "billing", shard: 0, offset: 1, moved: true }]);
+  assertEquals([await running, (await world.status()).status], ["ok", "promoted"]);
+});
+
+test("rule 9: a relay that may not read the groups erases none", async (world) => {
+  world.source.groups = [{ name: "billing", next: { 0: 0 } }];
+  await world.copy("a");
+  world.source.groups = [];
+  world.source.caveats = ["leader_consistency"];
+  world.source.hidesGroups = true;
+  await world.copy("b");
+  assertEquals((await world.status()).groups.length, 1);
+  assertMatch(world.log, /^warning: .*`leader` consistency.*\nwarning: .*group\.read\n$/);
+});
+
+test("rule 10: an unavailable shard holds up no other", async (world) => {
+  world.source.create("wide", 3);
+  world.source.before = (_, shard) => {
+    if (shard === 1) throw failure("shard_unavailable");
+  };
+  world.source.log("wide", 2).publish("a");
+  world.run({ sourceStream: "wide", targetStream: "wide" });
+  await sleep(100);
+  assertEquals(world.target.log("wide", 2).texts, ["a"]);
+});
+
+test("a saved value that cannot be read is refused, and left as it is", async ({ target }) => {
+  for (
+    const [text, advice] of [["{", "delete"], ["null", "delete"], ['{"version":2}', "upgrade"]]
+  ) {
+    target.values.set("orders", { text: text!, version: 1n });
+    await assertRejects(() => findState(target, "orders"), FelixError, advice);
+  }
+});

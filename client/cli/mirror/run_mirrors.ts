@@ -1,0 +1,152 @@
+// `felix mirror run`: connects to both clusters, and runs a relay for each stream until it ends
+// (spec/mirror.md). Rule 5: a stream that fails ends no other.
+
+import type { FelixClient } from "../../client_types.ts";
+import { checkedFilters } from "../../subscribe/subjects.ts";
+import { Call } from "../call.ts";
+import { FlagValues, usageError } from "../flags.ts";
+import { visible } from "../output/visible_text.ts";
+import { clusterOf } from "./client_cluster.ts";
+import { SYSTEM_CLOCK } from "./cluster.ts";
+import { Relay, type RelayOptions, type Surroundings, whenReachable } from "./relay.ts";
+import { MirrorStoppedError } from "./stop.ts";
+import { metricsPage, showProgress, type Watched } from "./watch.ts";
+
+const NOT_STARTED: Watched = { state: null, copiedRecords: 0 };
+
+/** Runs the command. `connectSource` is called only with `--source`. */
+export async function runMirrors(
+  call: Call,
+  connectSource: () => Promise<FelixClient> = () => sourceCall(call).connect(),
+): Promise<void> {
+  const { flags, host } = call;
+  const streams = streamsOf(call);
+  const selection = {
+    subjects: filtersOf(flags, "subject"),
+    without: filtersOf(flags, "without"),
+    keyToken: keyTokenOf(flags.text("route-by")),
+    skipsGaps: flags.has("skip-gaps"),
+  };
+  const stopped = new AbortController();
+  const surroundings: Surroundings = {
+    clock: SYSTEM_CLOCK,
+    signal: stopped.signal,
+    isOnce: flags.has("once"),
+    log: (line) => host.err(`${visible(line)}\n`),
+  };
+  const watched = new Map(streams.keys().map((name) => [name, NOT_STARTED]));
+  await using _metrics = await serveMetrics(call, watched, surroundings);
+  const forget = host.onStop?.(() => stopped.abort());
+  try {
+    await using targetClient = await whenReachable(named("target", surroundings), () => {
+      return call.connect();
+    });
+    await using sourceClient = flags.has("source")
+      ? await whenReachable(named("source", surroundings), connectSource)
+      : null;
+    if (targetClient === null || stopped.signal.aborted) return;
+    const target = clusterOf(targetClient);
+    const source = sourceClient === null ? target : clusterOf(sourceClient);
+    const running = [...streams].map(([targetStream, sourceStream]) => {
+      const ends = { source, target, sourceStream, targetStream };
+      return runRelay(
+        call,
+        { ...named(targetStream, surroundings), ...selection, ...ends },
+        watched,
+      );
+    });
+    const failed = (await Promise.allSettled(running)).find((each) => each.status === "rejected");
+    if (failed !== undefined) throw failed.reason;
+  } finally {
+    forget?.();
+  }
+}
+
+async function runRelay(
+  { host, json }: Call,
+  options: RelayOptions,
+  watched: Map<string, Watched>,
+): Promise<void> {
+  const { targetStream, clock, log } = options;
+  const relay = new Relay(options);
+  watched.set(targetStream, relay);
+  const isShown = host.isOutputTerminal && !json;
+  const print = (line: string) => host.err(`${visible(`${targetStream}: ${line}`)}\n`);
+  const ended = new AbortController();
+  const progress = isShown ? showProgress(relay, clock, ended.signal, print) : null;
+  try {
+    await relay.run();
+    if (isShown) print(`${relay.copiedRecords} records copied`);
+  } catch (error) {
+    // The command reports its failure only when the other streams have ended too.
+    const isLogged = error instanceof MirrorStoppedError;
+    if (watched.size > 1 && !isLogged) log(error instanceof Error ? error.message : `${error}`);
+    throw error;
+  } finally {
+    ended.abort();
+    await progress;
+  }
+}
+
+/** `surroundings` with `name` before each line of the log. */
+function named(name: string, surroundings: Surroundings): Surroundings {
+  return { ...surroundings, log: (line) => surroundings.log(`${name}: ${line}`) };
+}
+
+/** The name of each source, by the name of its target. */
+function streamsOf({ args, flags }: Call): Map<string, string> {
+  const as = flags.text("as");
+  if (as !== undefined && args.length > 1) usageError("--as takes one stream");
+  if (flags.text("source") === "") usageError("--source takes a context or a directory");
+  const streams = new Map(args.map((source) => [as ?? source, source]));
+  if (!flags.has("source") && args.some((source) => streams.has(source))) {
+    usageError("give --source for a stream of another cluster, or --as and another name");
+  }
+  return streams;
+}
+
+function filtersOf(flags: FlagValues, name: string): readonly string[] {
+  const filters = [...new Set(flags.all(name))].sort();
+  if (filters.length > 0) checkedFilters(filters, "mirror");
+  return filters;
+}
+
+function keyTokenOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (text === "subject") return 0;
+  if (/^[1-9]\d?$/.test(text)) return Number(text);
+  return usageError("--route-by takes `subject`, or the number of one of its tokens, from 1");
+}
+
+/** The call with only the source's context, so that no setting of the target applies to it. */
+export function sourceCall({ host, args, flags }: Call): Call {
+  const { HOME, XDG_CONFIG_HOME, FELIX_CLI_CONFIG } = host.environment;
+  const environment = { HOME, XDG_CONFIG_HOME, FELIX_CLI_CONFIG };
+  const names = { source: "context", config: "config", transport: "transport" };
+  const values = Object.entries(names).flatMap(([given, name]) => {
+    return flags.all(given).map((value) => [name, value] as const);
+  });
+  return new Call({ ...host, environment }, args, new FlagValues(values));
+}
+
+/** Starts the page of `--metrics-bind`, if the flag is given. */
+async function serveMetrics(
+  { flags, host }: Call,
+  watched: ReadonlyMap<string, Watched>,
+  { clock, log }: Surroundings,
+): Promise<AsyncDisposable | null> {
+  const bind = flags.text("metrics-bind");
+  if (bind === undefined) return null;
+  const [, bracketed, name, port] = /^(?:(?:\[(.+)\]|([^:]+)):)?(\d{1,5})$/.exec(bind) ?? [];
+  if (port === undefined || Number(port) > 65_535) {
+    usageError("--metrics-bind takes PORT for loopback, or HOST:PORT");
+  }
+  if (host.serveMetrics === undefined) return usageError("this program cannot serve metrics");
+  const startedMs = clock.nowMs();
+  const address = { host: bracketed ?? name ?? "127.0.0.1", port: Number(port) };
+  const server = await host.serveMetrics(address, () => {
+    return metricsPage(watched, startedMs, clock.nowMs());
+  });
+  log(`metrics are at ${server.url}`);
+  return server;
+}

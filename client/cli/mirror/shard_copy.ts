@@ -1,0 +1,408 @@
+// Copies into one shard of the target (spec/mirror.md §1). Rule 1: every write names the offset
+// that it expects, and after any failure the position is read from the target again. So no record
+// is copied twice, whichever process ends or runs beside this one.
+
+import { CursorError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import { hasCode, isRecreated } from "./cluster.ts";
+import type { Clock, Page, PageLimits, Place, ShardLog } from "./cluster.ts";
+import { type Copies, copiesOf } from "./copies.ts";
+import { type Origin, type Original, originOf } from "./origin.ts";
+import { checkPlace, recordAt } from "./search.ts";
+import { countsOn, later, mergedShard, NEW_SHARD, SAVE_MS, sourceNextOf } from "./state.ts";
+import type { Definition, Position, ShardState } from "./state.ts";
+import { gapText, isDefinite, MirrorStoppedError, STOPS } from "./stop.ts";
+
+/** The average pause after a failure. */
+const RETRY_MS = 500;
+/** A relay that has lost a write to another relay leaves the shard to it for about this long. */
+const YIELD_MS = 2000;
+/** The pause after an empty page. After a second empty page, the shard waits for a record. */
+const POLL_MS = 20;
+/** How often an idle shard checks both ends again. */
+const IDLE_MS = 30_000;
+/** With `isOnce`, this many failures in a row end the copy. */
+const ONCE_ATTEMPTS = 3;
+/** Rule 10: the shards of a stream share this much memory for their pages, without taking turns. */
+const PAGES_BYTES = 8 * 1024 * 1024;
+const MIN_PAGE_BYTES = 64 * 1024;
+/** A page has at most one record for each of so many bytes, since an empty record costs memory. */
+const RECORD_BYTES = 256;
+
+export interface ShardCopyOptions {
+  readonly definition: Definition;
+  /** The number of the target's shard. */
+  readonly shard: number;
+  readonly source: ShardLog;
+  readonly target: ShardLog;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly skipsGaps: boolean;
+  /** Whether to end at the source's present end. */
+  readonly isOnce: boolean;
+  /** Whether this relay has created the mirror, so that no earlier one can have copied anything. */
+  readonly isNew: boolean;
+  /** The shard's saved state as it was last read, which another relay may have written. */
+  saved(): ShardState;
+  /** Reads the saved state again. */
+  reload(): Promise<void>;
+  log(line: string): void;
+}
+
+/** An end that the source had at a time. The copy was complete at that time once it gets there. */
+interface Goal {
+  readonly end: number;
+  readonly askedMs: number;
+}
+
+export class ShardCopy {
+  /** The number of records that this relay has written, as far as it knows. */
+  copiedRecords = 0;
+  readonly #options: ShardCopyOptions;
+  /** What this relay knows; `null` until it has found the position, or has stopped. */
+  #state: ShardState | null = null;
+  /** The place of a saved position that the target was found to have lost. */
+  #lost: Place | null = null;
+  /** Whether the source has passed rule 4, and nothing has failed since. */
+  #isVerified = false;
+  #goal: Goal | null = null;
+  /** Where `isOnce` ends. */
+  #lastGoal: Goal | null = null;
+  /** Whether the target has `LogAppendTime`, which only its refusal of a write reveals. */
+  #hasAppendTime = false;
+  /** The codes of the failures since the last page that was copied. */
+  readonly #failures = new Set<string>();
+  #attempts = 0;
+
+  constructor(options: ShardCopyOptions) {
+    this.#options = options;
+  }
+
+  /** This relay's knowledge of the shard; a new object after every change. */
+  get state(): ShardState | null {
+    return this.#state;
+  }
+
+  /** `saved` with this relay's knowledge. */
+  mergedWith(saved: ShardState): ShardState {
+    return this.#state === null ? saved : mergedShard(saved, this.#state, this.#lost);
+  }
+
+  /**
+   * Copies until the signal fires, the shard stops or, with `isOnce`, it is complete.
+   * @throws {FelixError} with `isOnce`, an outage
+   */
+  async run(): Promise<void> {
+    const { signal } = this.#options;
+    while (!signal.aborted) {
+      try {
+        if (await this.#copyFrom(await this.#resume()) === "complete") return;
+      } catch (error) {
+        if (signal.aborted) return;
+        this.#isVerified = false;
+        if (!(error instanceof FelixError)) throw error;
+        if (error instanceof MirrorStoppedError) return this.#stop(error);
+        if (isDefinite(error)) return this.#stop(STOPS.refused("a read was refused", error));
+        await this.#pauseAfter(error);
+      }
+    }
+  }
+
+  /** Asks for the source's end. Resolves to whether the source is still the log that was copied. */
+  async measure(): Promise<boolean> {
+    const from = this.#state?.position?.source;
+    if (!this.#isVerified || from === undefined) return false;
+    const askedMs = this.#options.clock.nowMs();
+    const { next, record } = await this.#options.source.tail(from);
+    if (!this.#isVerified) return false;
+    // The offsets after the newest record, such as that of a trim, hold nothing to copy.
+    const end = record === undefined ? from.next : next;
+    if (this.#goal === null || end <= this.#goal.end) this.#goal = { end, askedMs };
+    this.#note({ sourceEnd: end });
+    return true;
+  }
+
+  /** Finds where to read and write next. @throws {MirrorStoppedError} */
+  async #resume(mayWait = true): Promise<Position> {
+    const { source, target, clock, signal, skipsGaps, isOnce } = this.#options;
+    // Look at the saved position first: the tail that is read next includes all that it counts on.
+    const known = await this.#savedPosition();
+    const { record, ...to } = await target.tail();
+    if (known !== null) await checkPlace(target, known.target).catch(stopIfRecreated);
+    const origin = record && originOf(record);
+    if (origin === null) throw STOPS.targetWritten(Number(record?.offset));
+    if (origin === undefined && !skipsGaps && await this.#hasRemovedCopies(known)) {
+      if (!mayWait) throw STOPS.positionLost();
+      // The relay that wrote those copies may be about to save its position.
+      await clock.sleep(3 * SAVE_MS, signal);
+      await this.#options.reload();
+      return await this.#resume(false);
+    }
+    const from = await this.#furthest(origin, known);
+    if (origin !== undefined) await this.#verify(origin, origin.logId);
+    if (from.last !== null && from.last !== origin) {
+      await this.#verify(from.last, from.source.logId);
+    }
+    await checkPlace(source, from.source).catch(stopIfSourceChanged);
+    const position = { ...from, target: to };
+    this.#adopt(position);
+    if (isOnce && this.#lastGoal === null) {
+      const askedMs = clock.nowMs();
+      this.#lastGoal = { end: (await source.tail()).next, askedMs };
+    }
+    this.#isVerified = true;
+    return position;
+  }
+
+  /** Rule 2: the furthest known position, of those that the target has not lost. */
+  async #savedPosition(): Promise<Position | null> {
+    const saved = this.#options.saved();
+    const states = [this.#state ?? NEW_SHARD, saved];
+    states.sort((a, b) => sourceNextOf(b) - sourceNextOf(a) || targetNextOf(b) - targetNextOf(a));
+    for (const state of states) {
+      if (state.position === null || countsOn(state, this.#lost)) continue;
+      try {
+        await checkPlace(this.#options.target, state.position.target);
+        return state.position;
+      } catch (error) {
+        if (!hasCode(error, "cursor_in_future")) stopIfRecreated(error);
+        if (state === saved) this.#lost = state.position.target;
+      }
+    }
+    return null;
+  }
+
+  /** Whether a target without records may have had copies that `known` does not account for. */
+  async #hasRemovedCopies(known: Position | null): Promise<boolean> {
+    if (known === null && this.#options.isNew && this.#state === null) return false;
+    return await this.#options.target.oldest() > (known?.target.next ?? 0);
+  }
+
+  /** Rules 1 and 2: after the newest copy's original, unless a saved position is further. */
+  async #furthest(
+    origin: Origin | undefined,
+    known: Position | null,
+  ): Promise<Omit<Position, "target">> {
+    if (known !== null && known.source.next > (origin?.offset ?? -1)) return known;
+    if (origin) return { source: { next: origin.offset + 1, logId: origin.logId }, last: origin };
+    const { source, saved } = this.#options;
+    const { sourceStart, position } = this.#state ?? saved();
+    if (sourceStart !== null && position !== null) {
+      // The target has lost every copy. What the source has removed since then is a gap.
+      return { source: { next: sourceStart, logId: position.source.logId }, last: null };
+    }
+    const { logId } = await source.tail();
+    return { source: { next: await source.oldest(), logId }, last: null };
+  }
+
+  /** Rule 4: a log id need not tell two clusters apart, so compare the append time too. */
+  async #verify({ offset, micros }: Original, logId: string): Promise<void> {
+    const at = { next: offset, logId };
+    const found = await recordAt(this.#options.source, at).catch(stopIfSourceChanged);
+    if (found === "removed") return;
+    const isSame = found !== "none" && Number(found.offset) === offset &&
+      Number(found.timestamp_micros) === micros;
+    if (!isSame) throw STOPS.sourceChanged();
+  }
+
+  #adopt(position: Position): void {
+    const saved = this.#options.saved();
+    const before = this.#state ?? saved;
+    const { next } = position.source;
+    const hasLostCopies = next < sourceNextOf(before);
+    if (hasLostCopies) {
+      this.#options.log(
+        `the target has lost writes that it had acknowledged; copying again from offset ${next}`,
+      );
+    }
+    this.#state = {
+      position,
+      sourceStart: before.sourceStart ?? saved.sourceStart ?? next,
+      sourceEnd: before.sourceEnd,
+      completeMs: hasLostCopies ? timeOf(position.last) : before.completeMs,
+      missed: Math.max(before.missed, saved.missed),
+      stopped: null,
+    };
+  }
+
+  /** Copies page after page, until `isOnce` is complete or the position must be found again. */
+  async #copyFrom(position: Position): Promise<"complete" | "resume"> {
+    const { clock, signal } = this.#options;
+    let emptyPages = 0;
+    while (position.source.next < (this.#lastGoal?.end ?? Infinity)) {
+      const advanced = await this.#copyPage(position);
+      if (advanced === null || signal.aborted) return "resume";
+      emptyPages = advanced.source.next === position.source.next ? emptyPages + 1 : 0;
+      position = advanced;
+      this.#noteSuccess();
+      if (emptyPages === 1) await clock.sleep(POLL_MS, signal);
+      if (emptyPages === 2) await this.#waitForRecord(position.source.next);
+      // Without a write, only a new look at the target shows that it has lost or gained records.
+      if (emptyPages === 3) return "resume";
+    }
+    this.#note({ completeMs: this.#lastGoal?.askedMs ?? null });
+    return "complete";
+  }
+
+  /** Resolves to the position after one page; `null` if the position must be found again. */
+  async #copyPage(from: Position): Promise<Position | null> {
+    const { source, definition, shard, clock } = this.#options;
+    const askedMs = clock.nowMs();
+    let page: Page;
+    try {
+      page = await source.read(from.source, this.#limits());
+    } catch (error) {
+      const isGap = error instanceof CursorError && error.code === "cursor_too_old";
+      return isGap
+        ? await this.#passGap(from, Number(error.available))
+        : stopIfSourceChanged(error);
+    }
+    const { next: offset, logId } = from.target;
+    const hasAppendTime = this.#hasAppendTime;
+    const copies = copiesOf(page, { definition, shard, offset, hasAppendTime });
+    if (copies.payloads.length > 0 && !await this.#write(from, copies)) return null;
+    const position = {
+      source: { next: copies.next, logId: page.logId },
+      target: { next: offset + copies.payloads.length, logId },
+      last: copies.last ?? from.last,
+    };
+    // Rule 8. What is left to copy was appended no earlier than the last record that was read.
+    const isAtEnd = page.next === from.source.next;
+    const lastMs = timeOf(copies.last);
+    const completeMs = isAtEnd ? askedMs : lastMs && Math.min(lastMs, askedMs);
+    this.#note({ position, completeMs });
+    if (copies.stop !== null) throw copies.stop;
+    return position;
+  }
+
+  #limits(): PageLimits {
+    const { shards, subjects } = this.#options.definition;
+    const maxBytes = Math.max(MIN_PAGE_BYTES, Math.floor(PAGES_BYTES / shards));
+    return {
+      maxBytes,
+      maxRecords: Math.floor(maxBytes / RECORD_BYTES),
+      end: this.#lastGoal?.end,
+      subjects: subjects.length > 0 ? subjects : undefined,
+    };
+  }
+
+  /** Resolves to false if nothing was written, and the position must be found again. */
+  async #write(from: Position, copies: Copies): Promise<boolean> {
+    const { target, log } = this.#options;
+    try {
+      await target.append(from.target, copies);
+      this.copiedRecords += copies.payloads.length;
+      return true;
+    } catch (error) {
+      if (!(error instanceof FelixError)) throw error;
+      if (error.code === "offset_mismatch") {
+        // Rule 1: another relay was first, or the target has a new leader or a foreign record.
+        await this.#pause(YIELD_MS);
+        return false;
+      }
+      const reason = error.detail?.["reason"];
+      if (reason === "kafka_timestamp_type") {
+        this.#hasAppendTime = !this.#hasAppendTime;
+        if (this.#hasAppendTime) {
+          log("the target has LogAppendTime, so its Kafka consumers get the time of the copy");
+        }
+        await this.#pause(RETRY_MS);
+        return false;
+      }
+      if (!isDefinite(error)) stopIfRecreated(error);
+      const isUnexplained = error.code === "invalid_request" && reason === undefined;
+      if (isUnexplained && copies.hasKafkaRecords) throw STOPS.targetTooOld();
+      const offsets = `${from.source.next} to ${copies.next - 1}`;
+      throw STOPS.refused(`the target refused the copies of the offsets ${offsets}`, error);
+    }
+  }
+
+  /** The position at the source's oldest offset; `null` if another relay has got further. */
+  async #passGap(from: Position, oldest: number): Promise<Position | null> {
+    const { target, saved, skipsGaps, log } = this.#options;
+    // Rule 6: another relay may have copied or scanned those records while this one was paused.
+    await this.#options.reload();
+    const { next, logId } = await target.tail();
+    if (next !== from.target.next) return null;
+    if (sourceNextOf(saved()) > from.source.next && !countsOn(saved(), this.#lost)) return null;
+    if (!skipsGaps) throw STOPS.gap(from.source.next, oldest);
+    log(gapText(from.source.next, oldest));
+    const source = { next: oldest, logId: from.source.logId };
+    const position = { source, target: { next, logId }, last: from.last };
+    this.#note({ position, missed: (this.#state?.missed ?? 0) + oldest - from.source.next });
+    return position;
+  }
+
+  async #waitForRecord(next: number): Promise<void> {
+    try {
+      await this.#options.source.waitForRecord(next, IDLE_MS);
+    } catch {
+      // The next page reports whatever has ended the wait.
+      await this.#pause(RETRY_MS);
+    }
+  }
+
+  /** Rule 7: whatever is no definite refusal is retried, without end unless `isOnce`. */
+  async #pauseAfter(error: FelixError): Promise<void> {
+    const { isOnce, log } = this.#options;
+    this.#attempts++;
+    if (isOnce && this.#attempts >= ONCE_ATTEMPTS) throw error;
+    if (!this.#failures.has(error.code)) log(failureText(error));
+    this.#failures.add(error.code);
+    await this.#pause(RETRY_MS);
+  }
+
+  #pause(averageMs: number): Promise<void> {
+    const { clock, signal } = this.#options;
+    return clock.sleep(averageMs * (0.5 + clock.random()), signal);
+  }
+
+  #noteSuccess(): void {
+    if (this.#failures.size > 0) this.#options.log("copying again");
+    this.#failures.clear();
+    this.#attempts = 0;
+  }
+
+  /** Changes the state. `completeMs` only advances, also to a goal that has been reached. */
+  #note(change: Partial<ShardState>): void {
+    const before = this.#state ?? NEW_SHARD;
+    const state = { ...before, ...change };
+    let completeMs = later(before.completeMs, state.completeMs);
+    if (this.#goal !== null && sourceNextOf(state) >= this.#goal.end) {
+      completeMs = later(completeMs, this.#goal.askedMs);
+      this.#goal = null;
+    }
+    this.#state = { ...state, completeMs };
+  }
+
+  /** Rule 5. The stop is put at the furthest position, so that no older report hides it. */
+  #stop({ stop }: MirrorStoppedError): void {
+    this.#options.log(`stopped (${stop.reason}): ${stop.message}`);
+    this.#state = { ...this.mergedWith(this.#options.saved()), stopped: stop };
+  }
+}
+
+function targetNextOf({ position }: ShardState): number {
+  return position?.target.next ?? -1;
+}
+
+function timeOf(original: Original | null): number | null {
+  return original && Math.floor(original.micros / 1000);
+}
+
+/** Rethrows a failure of the source, as a stop if the source is another log. */
+function stopIfSourceChanged(error: unknown): never {
+  throw isRecreated(error) || hasCode(error, "cursor_in_future") ? STOPS.sourceChanged() : error;
+}
+
+/** Rethrows a failure of the target, as a stop if the target is another stream. */
+function stopIfRecreated(error: unknown): never {
+  throw isRecreated(error) ? STOPS.targetRecreated() : error;
+}
+
+function failureText({ code, outcomeUnknown, message }: FelixError): string {
+  if (code === "cursor_in_future") return "the target has lost records; finding its newest copy";
+  if (!outcomeUnknown) return `waiting: ${message}`;
+  return "the target did not confirm a write; the mirror continues after the target's newest " +
+    "copy, so nothing is lost or repeated";
+}

@@ -1,0 +1,168 @@
+// `felix mirror` between two brokers (spec/mirror.md): what is copied, and what the operator reads.
+// The rules under faults are tested beside the code, in client/cli/mirror/.
+
+import { encodeRecordBlock } from "@felix/wire";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { poll } from "../support/poll.ts";
+import { Site } from "../support/stream_mirror.ts";
+
+const ORDERS = { name: "orders" };
+const ONCE = "run orders --source prod --once";
+const QUIET = { code: 0, out: "", err: "" };
+
+Deno.test("a stream mirror copies, shows its groups, translates and is promoted", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  const orders = source.client.stream("orders");
+  await orders.publishBatch(["old", "older"]);
+  await orders.trim(2n, { expectedOffset: 2n });
+  await orders.publishBatch(["a", "b"], { subject: "orders.1", id: "one", dedupeMs: 60_000 });
+  await orders.publish("c", { subject: "orders.2" });
+  await orders.group("billing", { ordered: true, subjects: ["orders.>"] }).seek({ 0: 4n });
+  assertEquals(
+    (await target.mirror("show")).out,
+    "STREAM  SOURCE  STATUS  SHARDS  LAG  LAG_TIME\n",
+  );
+
+  assertEquals(await target.mirror(ONCE, source), QUIET);
+  assertEquals(await target.texts("orders"), ["a", "b", "c"], "a published id is no job");
+  assertEquals((await orders.groups()).map(({ group }) => group), ["billing"]);
+  assertMatch((await target.mirror("show")).out, /\norders +orders +current +1 +0 +\w+\n$/);
+  const { out } = await target.mirror("show orders");
+  assertMatch(out, /^orders, a stream mirror of orders: current\n\nSHARD .*\n +0 +6 +0 /);
+  assertMatch(out, /\nbilling +felix +\w+ +0:4\n$/);
+  const [listed] = JSON.parse((await target.mirror("show --json")).out).mirrors;
+  assertEquals([listed.groups[0].sourceNext, listed.hasAllGroups], [{ 0: 4 }, true]);
+  const behind = await poll(async () => {
+    const shown = await target.mirror("show --max-lag-ms 0");
+    return shown.code === 1 && shown;
+  });
+  assertStringIncludes(JSON.stringify(behind), "orders may lack records that are over 0 ms old");
+
+  assertEquals((await target.mirror("offset orders 0:5")).out, "0:2\n");
+  assertStringIncludes((await target.mirror("offset orders 1:5")).err, "orders has no shard 1");
+  assertEquals((await target.mirror("promote orders")).code, 2, "it needs --yes");
+  assertMatch((await target.mirror("promote orders -y")).out, /\nbilling +0 +1 +started\n$/);
+  const billing = await target.client.stream("orders").group("billing").describe();
+  assertEquals([billing.ordered, billing.subjects], [true, ["orders.>"]]);
+  assertStringIncludes((await target.mirror("promote orders -y")).out, "kept its position");
+  const again = await target.mirror(ONCE, source);
+  assertEquals(again.err, "orders: the mirror was promoted, so nothing more is copied\n");
+});
+
+Deno.test("a stream mirror follows its source, and reports to a terminal and Prometheus", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  let stop = () => {};
+  let page = () => "";
+  let printed = "";
+  const running = target.mirror("run orders --source prod --metrics-bind 9470", source, {
+    isOutputTerminal: true,
+    err: (text) => void (printed += text),
+    onStop(handler) {
+      stop = handler;
+      return () => {};
+    },
+    serveMetrics({ host, port }, served) {
+      page = served;
+      return Promise.resolve({ url: `${host}:${port}`, [Symbol.asyncDispose]: async () => {} });
+    },
+  });
+  await poll(() => printed.includes("caught up"));
+  await source.client.stream("orders").publish("a");
+  await poll(() => page().includes('copied_records_total{stream="orders"} 1'));
+  stop();
+  assertEquals((await running).code, 0);
+  assertMatch(printed, /^metrics are at 127.0.0.1:9470\n(.*\n)*orders: 1 records copied\n$/);
+});
+
+Deno.test("a stream mirror stops at a job, and the other streams continue", async () => {
+  await using source = await Site.start(ORDERS, { name: "mail" });
+  await using target = await Site.start(ORDERS, { name: "mail" });
+  await source.client.stream("mail").publish("plain");
+  await source.client.queue("mail").add("job", { id: "one" });
+  await source.client.stream("orders").publish("a");
+  const { code, err } = await target.mirror("run mail orders --source prod --once", source);
+  assertEquals(code, 1);
+  assertStringIncludes(err, "mail: shard 0: stopped (job): the source's record 1 is a job");
+  assertEquals([await target.texts("mail"), await target.texts("orders")], [["plain"], ["a"]]);
+  const shown = await target.mirror("show");
+  assertMatch(shown.out, /\nmail +mail +stopped .*\norders +orders +current /);
+  assertMatch(shown.err, /^felix: shard 0 of mail has stopped: /);
+  assertStringIncludes((await target.mirror("promote mail -y")).err, "shard 0 had stopped (job)");
+});
+
+Deno.test("a stream mirror warns of commits and hidden groups, with few permissions", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  await source.client.stream("orders").commit("event");
+  const read = "stream.read:stream:t1/mirrored/orders";
+  source.options = { token: await source.broker.mintToken([read]) };
+  const cache = ["read", "write"].map((verb) => `cache.${verb}:cache:t1/mirrored/felix-mirrors`);
+  const append = "stream.append:stream:t1/mirrored/orders";
+  target.options = { token: await target.broker.mintToken([read, append, ...cache]) };
+  const { code, err } = await target.mirror(ONCE, source);
+  assertEquals(code, 0, err);
+  assertMatch(err, /^orders: warning: .* give it the permission group\.read$/m);
+  assertMatch(err, /^orders: warning: the source has commits/m);
+  assertEquals(await target.texts("orders"), ["event"]);
+  assertStringIncludes((await target.mirror("show orders")).out, "groups may be missing");
+
+  await source.client.stream("orders").publish("more");
+  target.options = { token: await target.broker.mintToken([read, ...cache]) };
+  const refused = await target.mirror(ONCE, source);
+  assertStringIncludes(refused.err, "stopped (forbidden): the target refused the copies of");
+});
+
+Deno.test("a stream mirror fits Kafka records to the target's timestamp type", async () => {
+  const timed = { name: "timed", kafka_timestamp_type: "LogAppendTime" };
+  await using site = await Site.start(ORDERS, timed, { name: "back" });
+  // A tombstone whose eighth header is null, so that the origin header needs another byte of bits.
+  const stamp = { name: "felix.kafka", value: Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0, 9, 0x80) };
+  const headers = Array.from({ length: 8 }, () => ({ name: "h", value: new Uint8Array(0) }));
+  const blocks = [encodeRecordBlock({ headers: [stamp, ...headers] })];
+  await site.stored("orders").append({ next: 0, logId: "" }, {
+    payloads: [new Uint8Array(0)],
+    blocks,
+  });
+  const { code, err } = await site.mirror("run orders --as timed --once");
+  assertEquals(code, 0, err);
+  assertMatch(err, /^timed: shard 0: the target has LogAppendTime.*\n$/);
+  assertEquals(await site.mirror("run timed --as back --once"), QUIET);
+  const [original] = (await site.client.stream("timed").read()).records;
+  const [copy] = (await site.client.stream("back").read()).records;
+  assertEquals([copy?.isNull, copy?.producerTime, copy?.headers.length], [true, original?.time, 9]);
+});
+
+Deno.test("`felix mirror` refuses what it cannot do, and says what to do", async () => {
+  await using site = await Site.start({ name: "two", shards: 2 }, { name: "three", shards: 3 }, {
+    name: "four",
+    shards: 4,
+  }, { name: "jump", shards: 2, routing: "jump_hash" });
+  assertEquals(await site.mirror("run two --as four --route-by subject --once"), QUIET);
+  const refusals = {
+    "run two": "give --source",
+    "run two --as two": "give --source",
+    "run two three --as four": "--as takes one stream",
+    "run two --as four --route-by 0": "--route-by takes",
+    "run two --as four --without a..b": "has an empty token",
+    "run two --as four --metrics-bind 70000": "--metrics-bind takes PORT",
+    "run two --as four": "pass --route-by",
+    "run two --as three": "it needs the source's 2",
+    "run two --as jump": "maps keys to shards by modulo",
+    "run two --as four --route-by 2":
+      "already a stream mirror of two (2 shards) --route-by subject",
+    "offset four 7": "a position is SHARD:OFFSET",
+    "offset four 0:1 0:2": "shard 0 has two positions",
+  };
+  for (const [line, text] of Object.entries(refusals)) {
+    const { code, err } = await site.mirror(line);
+    assertStringIncludes(err, text);
+    assertEquals(code, 2, line);
+  }
+  for (const line of ["show two", "show nowhere", "promote two -y", "offset two 0:0"]) {
+    const { code, err } = await site.mirror(line);
+    assertStringIncludes(err, "is not a stream mirror");
+    assertEquals(code, 5, line);
+  }
+});
