@@ -50,7 +50,7 @@ Deno.test("a stream mirror copies, shows its groups, translates and is promoted"
   assertEquals(again.err, "orders: the mirror was promoted, so nothing more is copied\n");
 });
 
-Deno.test("a stream mirror follows its source, and reports to a terminal and Prometheus", async () => {
+Deno.test("a stream mirror follows, and reports to a terminal and to Prometheus", async () => {
   await using source = await Site.start(ORDERS);
   await using target = await Site.start(ORDERS);
   let stop = () => {};
