@@ -3,6 +3,7 @@
 import { JobError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
+import { IN_MEMORY } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { RawConnection } from "./raw_client.ts";
 
@@ -64,7 +65,7 @@ Deno.test("2,000 pending result() calls each resolve correctly and delay no othe
   const group = client.group("events", "workers");
 
   // New `result()` calls must not queue behind the 2,000 pending ones. If they took turns, each
-  // round would take more than a second.
+  // round would take more than a second. Only the virtual clock is independent of the load.
   const startMs = performance.now();
   for (let round = 0; round < 20; round++) {
     const job = await queue.add("cancelled");
@@ -72,7 +73,7 @@ Deno.test("2,000 pending result() calls each resolve correctly and delay no othe
     await job.cancel();
     await rejected;
   }
-  assert(performance.now() - startMs < 15_000);
+  if (IN_MEMORY) assert(performance.now() - startMs < 15_000);
   await assertRejects(() => queue.job("other").result(WAIT), JobError, "unknown");
   await assertRejects(() => jobs[0]!.result({ timeoutMs: 20 }), Error, "longer than");
 

@@ -9,17 +9,16 @@ Deno.test("poll returns the first result that is not null or false", async () =>
 });
 
 Deno.test("the poll helper retries a check that throws; a timeout quotes the error", async () => {
-  let asked = 0;
   const ask = (): never => {
-    asked++;
     throw new TypeError("closed");
   };
+  let asked = 0;
+  assertEquals(await poll(() => ++asked < 3 ? ask() : asked, { everyMs: 1 }), 3);
   await assertRejects(
     () => poll(ask, { deadlineMs: 5, everyMs: 1, what: "the port" }),
     PollTimeout,
     "the port did not hold within 5 ms; last: TypeError: closed",
   );
-  assertEquals(asked > 1, true);
 });
 
 Deno.test("`within` passes on results and errors, and leaves no timer", async () => {

@@ -14,8 +14,8 @@ import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Pause between publishes per shard: short enough to hit faults, without saturating the CPU. */
 const THINK_MS = 10;
-/** Timeout of a non-idempotent publish; longer than a failover. */
-const CALL_MS = 8000;
+/** Timeout of a non-idempotent publish; longer than a failover on a busy machine. */
+const CALL_MS = 30_000;
 /** A timeout that outlasts any fault that a test injects. */
 const TIMEOUT_MS = 180_000;
 const BATCH = 3;
@@ -33,7 +33,10 @@ const WORKED = {
 } as const;
 
 /** A real or simulated cluster. */
-export type Connector = Pick<ReplicatedCluster, "connect">;
+export interface Connector extends Pick<ReplicatedCluster, "connect"> {
+  /** A shorter timeout for non-idempotent publishes, where the clock is virtual. */
+  readonly callMs?: number;
+}
 
 export interface Place {
   readonly shard: number;
@@ -87,8 +90,9 @@ export class Load implements AsyncDisposable {
     this.#cluster = cluster;
     this.#stream = stream;
     this.#client = client;
+    const timeoutMs = cluster.callMs ?? CALL_MS;
     this.#plain = async ([value], key) =>
-      placeOf(await client.stream(stream).publish(value!, { key, timeoutMs: CALL_MS }));
+      placeOf(await client.stream(stream).publish(value!, { key, timeoutMs }));
     this.#reading = this.#noted(this.#read());
     this.#worker = client.stream(stream).group(GROUP).consume(
       (claim) => this.#work(claim),

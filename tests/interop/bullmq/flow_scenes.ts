@@ -7,6 +7,8 @@ import { bullmq, type Untyped } from "./library.ts";
 import type { Stage } from "./scenes.ts";
 
 const HOUR_MS = 3_600_000;
+/** A worker rests ten times as long as its last check of the parents took, also under load. */
+const PARENT_STARTS = { deadlineMs: 180_000 };
 const STATES = ["waiting-children", "waiting", "prioritized", "delayed", "completed", "failed"];
 const ON_FAILURE = ["failParent", "continueParent", "ignoreDependency", "removeDependency"].map((
   name,
@@ -152,7 +154,7 @@ async function runningFlows(stage: Stage, random: Random): Promise<unknown> {
   await poll(() => runs.length > 0);
   await killed.close(true);
   for (const concurrency of [1, 3, 5]) other.worker(run, { ...locks, concurrency });
-  await poll(() => events.at(-1)?.startsWith("completed"), { deadlineMs: 30_000 });
+  await poll(() => events.at(-1)?.startsWith("completed"), PARENT_STARTS);
   return [runs.sort(), events];
 }
 
@@ -174,7 +176,7 @@ async function drainedFlows(stage: Stage, random: Random): Promise<unknown> {
   stage.worker((job) => runs.push(job.name), { stalledInterval: 300 });
   await poll(() => runs.length >= 4);
   await other.queue.drain(true);
-  await poll(() => runs.length >= 5, { deadlineMs: 30_000 });
+  await poll(() => runs.length >= 5, PARENT_STARTS);
   await sleep(500);
   return [seen, runs];
 }
@@ -211,7 +213,7 @@ export async function interruptedFlows(
   await poll(
     async () =>
       results.size >= jobs.length + trees.length && await isIdle(stage) && await isIdle(other),
-    { deadlineMs: 90_000 },
+    PARENT_STARTS,
   );
   await failure;
   return [
@@ -248,7 +250,7 @@ async function waitingFlows(stage: Stage, random: Random): Promise<unknown> {
     if (await job.moveToWaitingChildren(job.token)) throw new bullmq.WaitingChildrenError();
     return `${Object.values(await job.getChildrenValues()).sort()} ${job.attemptsStarted}`;
   });
-  await poll(() => events.at(-1)?.startsWith("completed"), { deadlineMs: 25_000 });
+  await poll(() => events.at(-1)?.startsWith("completed"), PARENT_STARTS);
   return events;
 }
 

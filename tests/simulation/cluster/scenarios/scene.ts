@@ -28,7 +28,7 @@ export type Fault = (scene: Scene) => Promise<void> | void;
 export function startLoad(cluster: SimulatedCluster, stream: string): Promise<Load> {
   const reconnect = { attempts: 1000, maxBackoffMs: 200 };
   const connect = () => cluster.connect({ idleTimeoutMs: 3000, keepAliveMs: 800, reconnect });
-  return Load.start({ connect }, stream);
+  return Load.start({ connect, callMs: 8000 }, stream);
 }
 
 /**
