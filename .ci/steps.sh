@@ -1,12 +1,16 @@
 # The steps of `.ci/run`, one in each row: step NAME RUN LANE TOOLS COMMAND...
-# RUN is `gate`, `full` for what `--full` adds, or `named` for a step that runs only by its name.
-# The lanes run side by side, except `quiet`, and their steps in this order. TOOLS has the programs
-# of `tools.sh` that the step needs, or is `-`. Every test file belongs to a step.
+# RUN is `gate`, `full` for what `--full` adds, `nightly` for what the nightly workflow adds, or
+# `named` for a step that runs only by its name. The lanes run side by side, except `first` and
+# `quiet`, and their steps in this order. TOOLS has the programs of `tools.sh` that the step needs,
+# or is `-`. Every test file belongs to a step.
 # A step with the tool `bundles` starts its servers from bundles, and any other from the source.
 
 # Conformance files that start no broker, and those that do not depend on TEST_TRANSPORT.
 codec=(tests/conformance/{frames,wire_fuzz,wire_vectors}_test.ts)
 fixed_transport=(tests/conformance/{cipher_suites,development,readme_io,skipped_offsets_io}_test.ts)
+# The conformance files that the gate runs on real processes: streams, caches and queues, and the
+# examples of the guides. `quick` runs the suite in memory.
+over_quic=(tests/conformance/{publish,subscribe,durable,cache,groups,jobs,readme_io}_test.ts)
 # The files of tests/interop that do not use the published client.
 third_party=(tests/interop/{bullmq,socket_io,{nats_{subjects,writes},redis_cache,schemathesis}_test.ts})
 # The file of tests/deploy that starts an API server.
@@ -15,17 +19,22 @@ kubernetes=tests/deploy/kubernetes_test.ts
 own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simulation,support})
 # `crashes` runs these with every fault, so `scenarios` need not run their sample.
 crash_tests=(tests/simulation/{storage,raft/journal_test.ts})
-# Each commit tries other seeds in `--full`. A simulation prints how to replay one that fails.
-commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
-new_seed=$((16#${commit:0:7} + 1))
 # The gate runs these, so `scenarios` need not.
 found_faults=(tests/simulation/{service,failed_seeds_test.ts})
 
-step check gate main - deno task check
+# A failure in this lane ends the run.
+step format gate first - deno fmt --check
+step lint gate first - deno lint
+
+step check gate check - deno task check
+step readme gate check npm deno task test-readme
+step readme-runtimes full check npm deno task test-readme --all-runtimes
+step bench-types full check - deno check --config tests/bench/bench.json tests/bench
+
 step quick gate main - deno task test
-step conformance gate main python,bundles \
-  deno task test --slow tests/conformance "${codec[@]/#/--ignore=}"
-step readme gate main npm deno task test-readme
+step conformance gate main python,bundles deno task test --slow "${over_quic[@]}"
+step conformance-rest full main python,bundles deno task test --slow tests/conformance \
+  "${codec[@]/#/--ignore=}" "${over_quic[@]/#/--ignore=}"
 step plain full main - deno task test-plain
 step slow full main python,bundles \
   deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
@@ -35,6 +44,10 @@ step recipes full main npm deno task test-recipes
 step medusa full main npm,postgres,redis-server deno task test-medusa
 step release full main npm deno task release --dry-run
 step workflows full main actionlint actionlint
+step older-client nightly main npm,python,nats-server,redis-server,bundles \
+  env TEST_OLDER_CLIENT=1 deno task test-releases
+step latest-tools nightly main npm env TEST_LATEST=1 deno task test-installed --filter "the newest"
+step latest-recipes nightly main npm env TEST_LATEST=1 deno task test-recipes
 step windows named main npm,wine deno task test-windows
 
 # Clusters of real processes depend on timing, so their steps share a lane.
@@ -53,7 +66,7 @@ step locks full clusters go deno task test-locks
 step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres,bundles deno task test-kafka
 step openapi full clusters python,go deno task test-openapi
 step kafka-oracle full clusters javac,mvn deno task compare-kafka
-step bench full clusters python,nats-server,redis-server,postgres deno task bench --smoke
+step bench nightly clusters python,nats-server,redis-server,postgres deno task bench --smoke
 
 # These miss their deadlines beside a busy lane, so they start when the two lanes above have ended.
 step conformance-tcp full quiet bundles \
@@ -69,7 +82,7 @@ step upgrade full quiet python deno task test-upgrade
 # They read no Markdown, so `--resume` does not repeat them when only that has changed.
 step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10
-step sim-cluster gate idle - deno task sim cluster --seeds 2 --jobs 1
+step sim-cluster gate idle - deno task sim cluster --seeds 1 --jobs 1
 step sim-service gate idle - deno task test "${found_faults[@]}"
 step sim-backup gate idle - deno task sim-backup --seeds 20
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
@@ -77,15 +90,17 @@ step mutants-apply gate idle - deno task test tests/simulation/mutation_test.ts
 step scenarios full idle - deno task test tests/simulation "${crash_tests[@]/#/--ignore=}" \
   "${found_faults[@]/#/--ignore=}"
 step crashes full idle - deno task sim --crashes
-step raft-seeds full idle - deno task sim --seed 11 --seeds 90
-step replication-seeds full idle - deno task sim replication --seed 11 --seeds 90
-step cluster-seeds full idle - deno task sim cluster --seed 3 --seeds 3 --jobs 1
-step backup-seeds full idle - deno task sim-backup
-step raft-new-seeds full idle - deno task sim --seed "$new_seed" --minutes 2
-step replication-new-seeds full idle - deno task sim replication --seed "$new_seed" --minutes 2
-step cluster-new-seeds full idle - deno task sim cluster --seed "$new_seed" --minutes 5
-step service-new-seeds full idle - deno task sim service --seed "$new_seed" --minutes 5
-step backup-new-seeds full idle - deno task sim-backup --seed "$new_seed" --seeds 200
-step cluster-mutants full idle - deno task sim cluster --mutants
-step raft-mutants full idle - deno task sim --mutants
-step replication-mutants full idle - deno task sim replication --mutants
+# A simulation prints how to replay a seed that fails.
+step raft-seeds full idle - deno task sim --seed "$new_seed" --seeds 90
+step replication-seeds full idle - deno task sim replication --seed "$new_seed" --seeds 90
+step cluster-seeds full idle - deno task sim cluster --seed "$new_seed" --seeds 6 --jobs 1
+step service-seeds full idle - deno task sim service --seed "$new_seed" --seeds 100 --jobs 1
+step backup-seeds full idle - deno task sim-backup --seed "$new_seed" --seeds 400
+step raft-search nightly idle - deno task sim --seed "$new_seed" --minutes 30
+step replication-search nightly idle - deno task sim replication --seed "$new_seed" --minutes 30
+step cluster-search nightly idle - deno task sim cluster --seed "$new_seed" --minutes 60
+step service-search nightly idle - deno task sim service --seed "$new_seed" --minutes 60
+step backup-search nightly idle - deno task sim-backup --seed "$new_seed"
+step cluster-mutants nightly idle - deno task sim cluster --mutants
+step raft-mutants nightly idle - deno task sim --mutants
+step replication-mutants nightly idle - deno task sim replication --mutants

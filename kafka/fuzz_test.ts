@@ -1,8 +1,8 @@
 // K1: corrupted frames and batches either decode or throw a KafkaError, never another error.
-// FELIX_FUZZ_SEED repeats a run; the seed is in each test's name.
+// TEST_SEED repeats a run; the seed is in each test's name.
 
 import fc from "fast-check";
-import { testVariable } from "../tests/support/permissions.ts";
+import { TEST_SEED } from "../tests/support/seed.ts";
 import { APIS } from "./messages/apis.ts";
 import { anyBody } from "./testing/bodies_fixture.ts";
 import { decodeBatches, decodeRequest, encodeRequest, KafkaError } from "./mod.ts";
@@ -10,8 +10,6 @@ import { AT } from "./records/batch.ts";
 import { decompress } from "./records/compression.ts";
 import { crc32c } from "./records/crc32c.ts";
 import { BATCHES, COMPRESSED } from "./testing/samples_fixture.ts";
-
-const seed = Number(testVariable("FELIX_FUZZ_SEED") ?? Math.floor(Math.random() * 2 ** 31));
 
 /** Runs `decode` on copies of the samples with overwritten bytes, some of them truncated. */
 function fuzz(samples: Uint8Array[], decode: (bytes: Uint8Array, index: number) => unknown): void {
@@ -30,20 +28,20 @@ function fuzz(samples: Uint8Array[], decode: (bytes: Uint8Array, index: number) 
       if (!(error instanceof KafkaError)) throw error;
     }
   });
-  fc.assert(property, { seed, numRuns: 4000 });
+  fc.assert(property, { numRuns: 4000 });
 }
 
-Deno.test(`K1: corrupt requests decode or fail cleanly, FELIX_FUZZ_SEED=${seed}`, () => {
+Deno.test(`K1: corrupt requests decode or fail cleanly, TEST_SEED=${TEST_SEED}`, () => {
   const frames = APIS.flatMap(({ name, request, minVersion, maxVersion }) =>
     [minVersion, maxVersion].flatMap((version) =>
-      fc.sample(anyBody(request, version), { seed, numRuns: 3 })
+      fc.sample(anyBody(request, version), { numRuns: 3 })
         .map((body) => encodeRequest(name, version, 1, "app", body).subarray(4))
     )
   );
   fuzz(frames, decodeRequest);
 });
 
-Deno.test(`K1: corrupt batches decode or fail cleanly, FELIX_FUZZ_SEED=${seed}`, () => {
+Deno.test(`K1: corrupt batches decode or fail cleanly, TEST_SEED=${TEST_SEED}`, () => {
   fuzz(BATCHES, (bytes) => {
     if (bytes.length >= AT.records) {
       const view = new DataView(bytes.buffer);
@@ -53,7 +51,7 @@ Deno.test(`K1: corrupt batches decode or fail cleanly, FELIX_FUZZ_SEED=${seed}`,
   });
 });
 
-Deno.test(`K1: corrupt compressed data decodes or fails cleanly, FELIX_FUZZ_SEED=${seed}`, () => {
+Deno.test(`K1: corrupt compressed data decodes or fails cleanly, TEST_SEED=${TEST_SEED}`, () => {
   fuzz(
     COMPRESSED.map(({ bytes }) => bytes),
     (bytes, index) => decompress(COMPRESSED[index]!.codec, bytes, { remainingBytes: 100_000 }),

@@ -1,4 +1,4 @@
-# The gate for each push, and each night every step of `.ci/run --full`, in a job of its own.
+# The gate for each push, and each night every step of `.ci/run --full` and the nightly ones.
 name: CI
 
 on:
@@ -55,3 +55,5 @@ jobs:
       - run: sudo -E env "PATH=$PATH" .ci/run "$STEP"
         env:
           STEP: ${{ matrix.step }}
+          # Each night tries other seeds, and a second try of that night the same ones.
+          TEST_SEED: ${{ github.run_number }}00000

@@ -15,6 +15,7 @@ import { checkNestJs, checkOutbox } from "./examples_check.ts";
 import { ORDER_PRINTS, readme } from "./readme.ts";
 import { run } from "./run.ts";
 import { checkTestRunners, checkTools } from "./tools_check.ts";
+import { pinnedOrLatest } from "./versions.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const { version: VERSION } = JSON.parse(await Deno.readTextFile(`${ROOT}package.json`));
@@ -411,7 +412,7 @@ Deno.test("the libraries install together, and their types pass a strict compile
   const names = ["wire", "transport", "client"];
   const packages = names.map((library) => `${ROOT}dist/felix-${library}-${VERSION}.tgz`);
   packages.push(`${ROOT}dist/felix-${VERSION}.tgz`);
-  const compiler = ["typescript@5.9.3", "@types/node@20"];
+  const compiler = ["typescript@5.9.3", "@types/node@20.19.43"];
   await run("npm", ["install", "--ignore-scripts", ...packages, ...compiler], folder.path);
   for (const library of names) {
     await Deno.stat(`${folder.path}/node_modules/@felix/${library}/LICENSE`);
@@ -442,7 +443,12 @@ await client.close();
 Deno.test("the client works with the newest Node, TypeScript and Keyv", async () => {
   await using folder = await temporaryFolder();
   const { path } = folder;
-  const newest = ["node", "@types/node", "typescript", "keyv"].map((name) => `${name}@latest`);
+  const newest = pinnedOrLatest(
+    "node@26.15.1",
+    "@types/node@26.6.12",
+    "typescript@7.1.2",
+    "keyv@6.2.0",
+  );
   await run("npm", ["install", CLIENT_TARBALL, ...newest], path);
   await Deno.writeTextFile(`${path}/keyv.mts`, KEYV_PROGRAM);
   await run(

@@ -1,7 +1,7 @@
 // `deno task test-readme`: types the README's commands in order, in a fresh clone of the last
-// commit and then in an empty folder, and runs the first example of each guide in Deno and Node 20.
-// It installs with Node 20's npm and with npm 12. Rule: programs run unchanged, and commands only
-// get the arguments in `APPENDED`.
+// commit and then in an empty folder, and runs the first example of each guide in Node 20.
+// `--all-runtimes` adds Deno, its older versions and npm 12. Rule: programs run unchanged, and
+// commands only get the arguments in `APPENDED`.
 
 import { assert, assertEquals, assertExists, assertMatch, assertStringIncludes } from "@std/assert";
 import { dirname } from "@std/path";
@@ -15,6 +15,7 @@ import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const HAS_ALL_RUNTIMES = Deno.args.includes("--all-runtimes");
 const FREE_PORTS = "--port 0 --metrics-port 0";
 /** Free ports, and a selection of the tests, which CI runs in full as a step of its own. */
 const APPENDED: Readonly<Record<string, string>> = {
@@ -33,9 +34,10 @@ const SERVERS: Readonly<Record<string, string>> = {
 const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.0.0.1:0";
 /** Guides whose first script is part of a web page, or needs a cluster's credentials. */
 const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
-const NODE_20 = ["node@20", "npm@10.8.2"];
+const NODE_20 = ["node@20.20.2", "npm@10.8.2"];
 /** npm 12 does not run on Node 20. */
-const NPM_12 = ["node@24", "npm@12.2.3"];
+const NPM_12 = ["node@24.24.0", "npm@12.2.3"];
+const OLDER_DENOS = ["2.7.14", "2.8.3"];
 const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0 zod@4.6.7";
 
 /** The terminals of a user in one folder. */
@@ -140,18 +142,20 @@ Deno.test("the README and the guides work as typed", async (context) => {
     assert(hasPassed, `the installation with npm ${major} failed`);
   };
   await install(app, 10);
-  await using current = new Terminals(`${base.path}/current`, await runtime(...NPM_12));
-  await install(current, 12);
-  await current.stop();
-  await context.step("the project itself allows the dependency, as `npm ci` needs", async () => {
-    assertEquals(await current.shell.type("npm config get allow-git"), "root\n");
-  });
+  if (HAS_ALL_RUNTIMES) {
+    await using current = new Terminals(`${base.path}/current`, await runtime(...NPM_12));
+    await install(current, 12);
+    await current.stop();
+    await context.step("the project itself allows the dependency, as `npm ci` needs", async () => {
+      assertEquals(await current.shell.type("npm config get allow-git"), "root\n");
+    });
+  }
 
   // The libraries go above the project, where npm does not build Felix again.
   await run("npm", ["install", "--prefix", ".", ...LIBRARIES.split(" ")], base.path);
   const examples = await firstExamples();
   assert(examples.has("streams.mjs") && examples.has("queues.mjs"));
-  for (const command of ["node", "deno run -A"]) {
+  for (const command of HAS_ALL_RUNTIMES ? ["node", "deno run -A"] : ["node"]) {
     await app.stop();
     await rm(`${app.folder}/.felix`, { recursive: true });
     await app.type("npx felix dev");
@@ -179,7 +183,7 @@ Deno.test("the README and the guides work as typed", async (context) => {
   });
 
   const installation = await Deno.readTextFile(`${ROOT}docs/installation.md`);
-  for (const version of ["2.7.14", "2.8.3", Deno.version.deno]) {
+  for (const version of [...HAS_ALL_RUNTIMES ? OLDER_DENOS : [], Deno.version.deno]) {
     await context.step(`a project beside the clone runs on Deno ${version}`, async () => {
       const deno = version === Deno.version.deno ? commands : await runtime(`deno@${version}`);
       const project = new Terminals(`${base.path}/deno-${version}`, deno);

@@ -10,6 +10,7 @@ import { poll } from "../../tests/support/poll.ts";
 import { DevBroker } from "../../tests/support/servers.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
+import { pinnedOrLatest } from "./versions.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const NEXT = "node_modules/next/dist/bin/next";
@@ -28,7 +29,8 @@ Deno.test("the recipes for Next.js and Lambda", async (context) => {
   await run(Deno.execPath(), ["task", "package"], ROOT);
   await using folder = await temporaryFolder();
   const { version } = JSON.parse(await Deno.readTextFile(`${ROOT}package.json`));
-  const packages = [`${ROOT}dist/felix-client-${version}.tgz`, "next@16", "react", "react-dom"];
+  const next = pinnedOrLatest("next@16.5.3", "react@19.3.1", "react-dom@19.3.1");
+  const packages = [`${ROOT}dist/felix-client-${version}.tgz`, ...next];
   await run("npm", ["install", "--prefix", ".", ...packages], folder.path);
   const page = await Deno.readTextFile(`${ROOT}docs/serverless.md`);
   for (const [, path, code] of page.matchAll(/^```js\n\/\/ (\S+)\n(.*?)^```/gms)) {

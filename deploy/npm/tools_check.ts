@@ -5,7 +5,13 @@ import { assertEquals } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
 
-const TOOLS = ["jest@30", "typescript@5.9.3", "@types/node@20", "esbuild@0.25", "vite@7"];
+const TOOLS = [
+  "jest@30.5.2",
+  "typescript@5.9.3",
+  "@types/node@20.19.43",
+  "esbuild@0.25.12",
+  "vite@7.3.8",
+];
 /** The limit for the minified client, which is above the 500 kB at which Vite warns by default. */
 const MAX_BUNDLE_KB = 560;
 const PRINTED = "hello online NotFoundError ConnectionError\n";
@@ -170,7 +176,7 @@ class Project {
   }
 }
 
-const RUNNERS = ["jest@30", "jest-environment-jsdom@30", "vitest@4"];
+const RUNNERS = ["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@4.1.12"];
 const WITH_TEST_BROKER = `
 test("startFelix starts a broker for the test", async () => {
   const felix = await startFelix();

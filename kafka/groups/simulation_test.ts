@@ -1,9 +1,9 @@
 // K3 and K4 under faults: members crash, leave and repeat requests, stores fail, and the
-// coordinator restarts. Afterwards the group must converge. FELIX_FUZZ_SEED repeats a run.
+// coordinator restarts. Afterwards the group must converge. TEST_SEED repeats a run.
 
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../tests/simulation/random.ts";
-import { testVariable } from "../../tests/support/permissions.ts";
+import { TEST_SEED } from "../../tests/support/seed.ts";
 import {
   ConsumerGroup,
   decodeGroupSnapshot,
@@ -204,14 +204,12 @@ class Simulation {
   }
 }
 
-const firstSeed = Number(testVariable("FELIX_FUZZ_SEED") ?? Math.floor(Math.random() * 2 ** 31));
-
-Deno.test(`K3, K4: ${RUNS} simulated groups converge, FELIX_FUZZ_SEED=${firstSeed}`, () => {
-  for (let seed = firstSeed; seed < firstSeed + RUNS; seed++) {
+Deno.test(`K3, K4: ${RUNS} simulated groups converge, TEST_SEED=${TEST_SEED}`, () => {
+  for (let seed = TEST_SEED; seed < TEST_SEED + RUNS; seed++) {
     try {
       new Simulation(seed).run();
     } catch (error) {
-      throw new AggregateError([error], `FELIX_FUZZ_SEED=${seed}: ${error}`);
+      throw new AggregateError([error], `TEST_SEED=${seed}: ${error}`);
     }
   }
 });

@@ -1,16 +1,16 @@
 // Kills, freezes, wipes and restarts three real Raft members at random under continuous writes.
 // Afterwards every member must have every acknowledged write, and identical state. FELIX_TEST_KILLS
-// sets the number of faults; FELIX_TEST_SEED repeats the random choices.
+// sets the number of faults; TEST_SEED repeats the random choices.
 
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../simulation/random.ts";
 import { poll, sleep } from "../support/poll.ts";
+import { TEST_SEED } from "../support/seed.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { agreed, endOf, threeMembers } from "./store_process.ts";
 import type { StoreProcess } from "./store_process.ts";
 
 const KILLS = Number(Deno.env.get("FELIX_TEST_KILLS") ?? 6);
-const SEED = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 const WRITERS = 8;
 
 /** Writes to any member until stopped, and tracks each key's acknowledged value. */
@@ -59,7 +59,7 @@ async function strike(member: StoreProcess, random: Random): Promise<void> {
 }
 
 Deno.test("acknowledged writes survive random kills and freezes of members", async () => {
-  const random = new Random(SEED);
+  const random = new Random(TEST_SEED);
   await using folder = await temporaryFolder();
   const members = await threeMembers(folder.path);
   await using _end = endOf(members);
@@ -71,10 +71,10 @@ Deno.test("acknowledged writes survive random kills and freezes of members", asy
   const { applied } = await agreed(members);
   for (const member of members) {
     for (const [key, value] of load.written) {
-      assertEquals(await member.local(key), value, `seed ${SEED}: ${key} on ${member.id}`);
+      assertEquals(await member.local(key), value, `seed ${TEST_SEED}: ${key} on ${member.id}`);
     }
   }
-  const line = `seed ${SEED}: ${KILLS} strikes, ${load.acknowledged} acknowledged, ` +
+  const line = `seed ${TEST_SEED}: ${KILLS} strikes, ${load.acknowledged} acknowledged, ` +
     `${applied} entries, none lost\n`;
   Deno.stdout.writeSync(new TextEncoder().encode(line));
   assert(load.acknowledged > 0);

@@ -1,15 +1,15 @@
 // Repeatedly kills and restarts a broker under load. No acknowledged record is lost, and no offset
 // is ever reused (storage/README.md S1, S3). FELIX_TEST_KILLS sets the number of kills;
-// FELIX_TEST_SEED repeats a run.
+// TEST_SEED repeats a run.
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
 import { connectTo, readTexts } from "../support/dev_client.ts";
 import { testVariable } from "../support/permissions.ts";
+import { TEST_SEED } from "../support/seed.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const KILLS = Number(testVariable("FELIX_TEST_KILLS") ?? 5);
-const SEED = Number(testVariable("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 const WRITERS = 16;
 const SMALL = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };
 
@@ -49,7 +49,7 @@ async function readAll(felix: FelixClient, from: number, until: number): Promise
 }
 
 Deno.test("a broker killed at random moments loses no acknowledged record", async () => {
-  const random = chance(SEED);
+  const random = chance(TEST_SEED);
   const known: string[] = [];
   let acknowledged = 0;
   await using broker = await DevBroker.start({ durable: true, env: SMALL });
@@ -70,13 +70,18 @@ Deno.test("a broker killed at random moments loses no acknowledged record", asyn
     assertEquals(records.slice(0, known.length - from), known.slice(from));
     for (const [offset, text] of acked) {
       assert(offset >= known.length, `offset ${offset} named another record before`);
-      assertEquals(records[offset - from], text, `seed ${SEED}, round ${round}, offset ${offset}`);
+      assertEquals(
+        records[offset - from],
+        text,
+        `seed ${TEST_SEED}, round ${round}, offset ${offset}`,
+      );
     }
     known.push(...records.slice(known.length - from));
     acknowledged += acked.size;
     await again.close();
   }
-  const line = `seed ${SEED}: ${KILLS} kills, ${acknowledged} acknowledged, ${known.length} kept\n`;
+  const line =
+    `seed ${TEST_SEED}: ${KILLS} kills, ${acknowledged} acknowledged, ${known.length} kept\n`;
   Deno.stdout.writeSync(new TextEncoder().encode(line));
   assert(acknowledged > 0);
 });

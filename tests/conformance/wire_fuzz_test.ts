@@ -1,5 +1,5 @@
 // Fuzzes the decoder with randomly damaged vector frames. It must not crash, hang or balloon: each
-// input gives a WireError or a message that round-trips. FELIX_FUZZ_SEED repeats a run; the seed is
+// input gives a WireError or a message that round-trips. TEST_SEED repeats a run; the seed is
 // in the test's name.
 
 import { assert, assertEquals } from "@std/assert";
@@ -20,16 +20,11 @@ import {
   WireError,
 } from "@felix/wire";
 import type { Frame } from "@felix/wire";
-import { testVariable } from "../support/permissions.ts";
+import { TEST_SEED } from "../support/seed.ts";
 import { vectors } from "./vectors.ts";
 
 const ROUNDS = 200_000;
 const HEADER_BYTES = 12;
-
-function seedOf(): number {
-  const given = Number(testVariable("FELIX_FUZZ_SEED") ?? NaN);
-  return Number.isInteger(given) ? given >>> 0 : crypto.getRandomValues(new Uint32Array(1))[0]!;
-}
 
 /** The Mulberry32 generator: small, and deterministic on every platform. */
 class Chance {
@@ -228,10 +223,8 @@ function feed(bytes: Uint8Array, chance: Chance): number {
   return read;
 }
 
-const seed = seedOf();
-
-Deno.test(`${ROUNDS} damaged frames are read or refused, FELIX_FUZZ_SEED=${seed}`, () => {
-  const chance = new Chance(seed);
+Deno.test(`${ROUNDS} damaged frames are read or refused, TEST_SEED=${TEST_SEED}`, () => {
+  const chance = new Chance(TEST_SEED);
   const frames = corpus();
   let readable = 0;
   for (let round = 0; round < ROUNDS; round++) {
@@ -239,7 +232,7 @@ Deno.test(`${ROUNDS} damaged frames are read or refused, FELIX_FUZZ_SEED=${seed}
     try {
       readable += feed(bytes, chance);
     } catch (error) {
-      const message = `FELIX_FUZZ_SEED=${seed}, round ${round}, bytes ${bytes.toHex()}`;
+      const message = `TEST_SEED=${TEST_SEED}, round ${round}, bytes ${bytes.toHex()}`;
       throw new AggregateError([error], `${message}: ${error}`);
     }
   }

@@ -9,6 +9,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { print } from "../support/print.ts";
+import { TEST_SEED } from "../support/seed.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
@@ -79,12 +80,11 @@ async function pages(client: FelixClient, filter: string): Promise<number[]> {
 }
 
 testWith("nats-server", "filters match the same subjects as in NATS", async () => {
-  const seed = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1e6);
-  const [filters, subjects] = [sample(14, FILTERS, seed), sample(1, SUBJECTS, seed + 1)];
+  const [filters, subjects] = [sample(14, FILTERS, TEST_SEED), sample(1, SUBJECTS, TEST_SEED + 1)];
   const expected = await askNats(filters, subjects);
   const valid = expected.filter((each) => each !== null);
   const matches = valid.flat().length;
-  print(`seed ${seed}: ${valid.length * SUBJECTS} pairs, of which ${matches} match`);
+  print(`seed ${TEST_SEED}: ${valid.length * SUBJECTS} pairs, of which ${matches} match`);
   assert(valid.length < FILTERS && valid.length > 50 && matches > 1000);
 
   const streams = [{ name: "passing", shards: 1, durable: false }];
@@ -154,11 +154,10 @@ async function askJetStream(filters: string[], subjects: string[]): Promise<numb
 }
 
 testWith("nats-server", "a filtered group receives what a durable consumer does", async () => {
-  const seed = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1e6);
   const valid = (texts: string[]) =>
     texts.map((text) => `root.${text}`).filter((text) => !/\.(\.|$|>\.)/.test(text));
-  const filters = valid(sample(14, 80, seed));
-  const subjects = valid(sample(0, 600, seed + 1));
+  const filters = valid(sample(14, 80, TEST_SEED));
+  const subjects = valid(sample(0, 600, TEST_SEED + 1));
   const durable = await askJetStream(filters, subjects);
   const live = await askNats(filters, subjects);
   // Where a literal token contains a wildcard character, as in `root.**.>`, the consumers of
@@ -166,7 +165,7 @@ testWith("nats-server", "a filtered group receives what a durable consumer does"
   const expected = filters.map((filter, at) =>
     /[^.][*>]|[*>][^.]/.test(filter) ? live[at]! : durable[at]!
   );
-  print(`seed ${seed}: ${filters.length} consumers receive ${expected.flat().length} records`);
+  print(`seed ${TEST_SEED}: ${filters.length} consumers receive ${expected.flat().length} records`);
   assert(expected.flat().length > subjects.length);
 
   await using broker = await DevBroker.start({ durable: true });

@@ -9,6 +9,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { print } from "../support/print.ts";
+import { TEST_SEED } from "../support/seed.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
@@ -127,12 +128,11 @@ async function askFelix(stream: StreamHandle, rounds: Write[][]): Promise<string
 }
 
 testWith("nats-server", "ids and conditions have the same outcomes as in JetStream", async () => {
-  const seed = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1e6);
-  const rounds = fc.sample(ROUND, { seed, numRuns: ROUNDS, unbiased: true });
+  const rounds = fc.sample(ROUND, { numRuns: ROUNDS, unbiased: true });
   const expected = await askJetStream(rounds);
   const counts = ["stored", "duplicate", "refused"]
     .map((kind) => expected.filter((outcome) => outcome.startsWith(kind)).length);
-  print(`seed ${seed}: ${counts.join(", ")} publishes are stored, duplicates, refused`);
+  print(`seed ${TEST_SEED}: ${counts.join(", ")} publishes are stored, duplicates, refused`);
   assert(counts.every((count) => count > 50));
 
   await using broker = await DevBroker.start({ durable: true });

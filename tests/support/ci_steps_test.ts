@@ -64,8 +64,8 @@ function withoutStep(steps: readonly Step[], files: readonly RepositoryFile[]): 
   return code.filter(hasTests).map(({ path }) => path).filter((path) => !reached.has(path));
 }
 
-Deno.test("every test file belongs to a step", () => {
-  assertEquals(withoutStep(STEPS, FILES), []);
+Deno.test("every test file belongs to a step, and none only to a nightly one", () => {
+  assertEquals(withoutStep(STEPS.filter(({ run }) => run !== "nightly"), FILES), []);
 });
 
 Deno.test("a new suite without a step is found, and so are the files of a removed step", () => {
@@ -88,7 +88,10 @@ Deno.test("every task that tests, simulates or compares belongs to a step", () =
 Deno.test("every step has its own name, and a known run, lane and tools", () => {
   assertEquals(new Set(STEPS.map(({ name }) => name)).size, STEPS.length);
   for (const { run, lane, tools } of STEPS) {
-    assertMatch(`${run} ${lane}`, /^(?:gate|full|named) (?:main|clusters|quiet|idle)$/);
+    assertMatch(
+      `${run} ${lane}`,
+      /^(?:gate|full|nightly|named) (?:first|check|main|clusters|quiet|idle)$/,
+    );
     assertEquals(tools.filter((tool) => !textOf(".ci/tools.sh").includes(`fetch_${tool}()`)), []);
   }
 });
@@ -106,7 +109,8 @@ const PROJECT = `
     cd "$(mktemp -d)" && trap 'rm -r "$PWD"' EXIT
     mkdir .ci && cp "$0/.ci/run" .ci
     echo 'provide_deno() { :; }; provide() { false; }' >.ci/tools.sh
-    echo '{}' >deno.json`;
+    echo '{}' >deno.json
+    unset TEST_SEED`;
 
 Deno.test("the script runs the chosen steps, and counts each kind of failure", async () => {
   const script = `${PROJECT}
@@ -114,6 +118,7 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
       step seeds gate idle - true
       step broken full clusters - false
       step next full clusters - true
+      step search nightly idle - false
       step skips named main - echo Skipped for lack of permissions.
       step empty named main - echo "ok | 0 passed | 0 failed"
       step mounts named main - echo Skipped without root: mounts
@@ -122,6 +127,7 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
   const cases: [string[], RegExp][] = [
     [[], /-- seeds: .*\n-- total: \d+ s; CPU .*\n\n4 passed, 0 failed\nexit 0/],
     [["--full"], /failed: broken\n\n5 passed, 1 failed\nexit 1/],
+    [["search"], /failed: search\n\n0 passed, 1 failed\nexit 1/],
     [["skips", "empty"], /failed: skips empty\n\n0 passed, 2 failed\nexit 1/],
     [["mounts"], /partly skipped, for lack of root: mounts\n\n1 passed, 0 failed\nexit 0/],
     [["tool"], /failed: install-missing\n\n1 passed, 1 failed\nexit 1/],
@@ -130,6 +136,36 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
   for (const [args, expected] of cases) {
     assertMatch(await succeed("bash", ["-c", script, ROOT, ...args]), expected);
   }
+});
+
+Deno.test("a failure in the first lane ends the run before any tool is installed", async () => {
+  const script = `${PROJECT}
+    echo 'step format gate first - false
+      step lint gate first - true
+      step tests gate main missing true' >.ci/steps.sh
+    .ci/run; echo "exit $?"`;
+  const output = await succeed("bash", ["-c", script, ROOT]);
+  assertMatch(output, /failed: format\n\n1 passed, 1 failed\nexit 1/);
+  assert(!output.includes("== tests"), output);
+});
+
+Deno.test("the gate has a fixed seed, and other runs one from the commit's code", async () => {
+  const script = `${PROJECT}
+    echo 'step a gate main - printenv TEST_SEED
+      step b full main - printenv TEST_SEED' >.ci/steps.sh
+    commit() { git add . && git -c user.name=a -c user.email=a@example.com commit -qm a; }
+    run() { .ci/run "$@" | grep -xE '[0-9]+' | xargs; }
+    git init -q && commit
+    run && run a b && run --resume --full
+    touch guide.md && commit && run --full
+    touch code.ts && commit && run b
+    TEST_SEED=7 run --full`;
+  const lines = (await succeed("bash", ["-c", script, ROOT])).trim().split("\n");
+  const [, seed] = lines[1]!.split(" ");
+  const nextSeed = lines[4];
+  // A step that has passed only with the gate's seed is not skipped.
+  assertEquals(lines, ["1", `1 ${seed}`, seed, `${seed} ${seed}`, nextSeed, "7 7"]);
+  assertEquals(new Set(["1", seed, nextSeed]).size, 3);
 });
 
 Deno.test("only a step that asks for bundles gets them, and only those of its run", async () => {
@@ -152,7 +188,7 @@ Deno.test("only --resume skips steps, and only those that passed on the same fil
     git init -q && commit
     run
     touch .git/mended && run --resume
-    run --resume --full
+    TEST_SEED=1 run --resume --full
     rm .git/mended && run
     run --resume
     touch changed && run --resume

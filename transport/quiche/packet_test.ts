@@ -2,7 +2,7 @@
 
 import { Buffer } from "node:buffer";
 import { assertEquals } from "@std/assert";
-import * as fc from "fast-check";
+import fc from "fast-check";
 import { destinationKey, idKey, LOCAL_ID_BYTES, longHeader, mayStart } from "./packet.ts";
 
 function initial(destination: Uint8Array, source: Uint8Array, totalBytes: number): Buffer {

@@ -1,10 +1,11 @@
 // Cuts a worker's connection several hundred times at random points, and checks that every record
-// is handled and that the worker never idles while there is a backlog. FELIX_CUTS_SEED repeats a
+// is handled and that the worker never idles while there is a backlog. TEST_SEED repeats a
 // run; each run's seed is in the test name.
 
 import { assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
 import type { BrokerStream } from "../../../tests/scripted/broker_stream.ts";
+import { TEST_SEED } from "../../../tests/support/seed.ts";
 import { connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../../tests/scripted/memory_broker.ts";
 import { ScriptedBroker } from "../../../tests/scripted/scripted_broker.ts";
@@ -12,10 +13,6 @@ import { networkTimeout, test } from "../../../tests/scripted/virtual_time.ts";
 
 const CUTS = 500;
 const SHARDS = 2;
-
-const seed = Number(
-  Deno.env.get("FELIX_CUTS_SEED") ?? crypto.getRandomValues(new Uint32Array(1))[0],
-);
 
 /** Seeded random numbers in `[0, 1)` (Numerical Recipes' generator). */
 function randomFrom(state: number): () => number {
@@ -27,7 +24,7 @@ function randomFrom(state: number): () => number {
 
 /** Cuts the connection before or after a message takes effect, or a little later. */
 function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof message } {
-  const random = randomFrom(seed);
+  const random = randomFrom(TEST_SEED);
   async function message(stream: BrokerStream, message: Message): Promise<boolean> {
     if (script.cuts >= CUTS || !message.type.startsWith("group_") || random() > 0.3) return false;
     script.cuts++;
@@ -50,7 +47,7 @@ function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof m
   return script;
 }
 
-test(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, async () => {
+test(`${CUTS} random disconnects leave no record unhandled (seed ${TEST_SEED})`, async () => {
   const memory = new MemoryBroker({ orders: SHARDS });
   memory.groups.visibilityMs = 150;
   memory.groups.maxAttempts = Infinity;
@@ -74,7 +71,7 @@ test(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, asyn
     const done = (): boolean =>
       Array.from({ length: SHARDS }, (_, shard) => memory.groups.group("orders", "g", shard))
         .every(({ committed }) => committed === filled);
-    await until(done, `seed ${seed}, cut ${script.cuts}: the end of the backlog`);
+    await until(done, `seed ${TEST_SEED}, cut ${script.cuts}: the end of the backlog`);
   }
   assertEquals(seen.size, filled * SHARDS);
   assertEquals(worker.stats().failed, 0n);

@@ -10,6 +10,7 @@ import { parseArgs } from "node:util";
 import { Random } from "../../simulation/random.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
+import { TEST_SEED } from "../../support/seed.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { CACHE } from "../campaign/ground.ts";
 import { NEMESES, Nemesis } from "../campaign/nemesis.ts";
@@ -116,7 +117,7 @@ async function record(seed: number, seconds: number): Promise<Holders> {
 const { values } = parseArgs({
   options: { seed: { type: "string" }, seconds: { type: "string", default: "0" } },
 });
-const seed = Number(values.seed ?? Date.now() % 1_000_000);
+const seed = Number(values.seed ?? TEST_SEED);
 const judge = (input: string): string =>
   execFileSync("go", ["run", "."], { cwd: `${HERE}/judge`, input, encoding: "utf8" }).trim();
 // Fails before the cluster starts if Go or Porcupine is missing.

@@ -1,6 +1,7 @@
 // `deno task test-releases`: runs the conformance and interop tests, examples and generated
 // handlers of the last two releases, taken from git, against today's servers, with that release's
-// client and with today's, and type-checks them. Rule: exactly the tests in `differences.ts` fail.
+// client and with today's, and type-checks them. The older release runs with its own client only
+// if `TEST_OLDER_CLIENT` is set. Rule: exactly the tests in `differences.ts` fail.
 
 import { assert, assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
@@ -67,33 +68,37 @@ async function checkTypes(tree: string): Promise<void> {
 }
 
 const released = await Deno.readTextFile(`${ROOT}tests/compatibility/released/releases.txt`);
-for (const release of released.trim().split("\n").slice(-2)) {
-  for (const hasOwnClient of [true, false]) {
-    const test = (part: string, body: (tree: string) => Promise<void>): void => {
-      const client = hasOwnClient ? "its own" : "today's";
-      Deno.test(`${part} of ${release} with ${client} client`, async () => {
-        await using folder = await temporaryFolder();
-        await assemble(folder.path, release, hasOwnClient);
-        await body(folder.path);
-      });
-    };
-    const testSuite = (suite: string, paths: readonly string[]): void =>
-      test(suite, async (tree) => {
-        const runFiles = hasOwnClient ? runWithPermissions : runMostlyInMemory;
-        const { failures, errors } = await runFiles(tree, filesToRun(tree, paths));
-        const names = failures.map((line) => line.replace(/ => \S+$/, ""));
-        const expected = DIFFERENCES
-          .filter((each) => each.release === release && (each.suite ?? "conformance") === suite)
-          .filter((each) => !(each.isInClient && hasOwnClient))
-          .map((each) => each.test);
-        const failed = names.map((name) => expected.find((end) => name.endsWith(end)) ?? name);
-        assertEquals(failed.sort(), expected.sort(), errors);
-      });
+const [older = "", last = ""] = released.trim().split("\n").slice(-2);
+/** Each release, and whether it runs with its own client. */
+const PAIRS: readonly (readonly [string, boolean])[] = Deno.env.has("TEST_OLDER_CLIENT")
+  ? [[older, true]]
+  : [[older, false], [last, true], [last, false]];
 
-    if (!hasOwnClient) test("types", checkTypes);
-    test("examples", runExamples);
-    testSuite("generated handlers", [HANDLERS]);
-    testSuite("conformance", ["tests/conformance"]);
-    testSuite("interop", hasOwnClient ? ["tests/interop"] : ADAPTERS);
-  }
+for (const [release, hasOwnClient] of PAIRS) {
+  const test = (part: string, body: (tree: string) => Promise<void>): void => {
+    const client = hasOwnClient ? "its own" : "today's";
+    Deno.test(`${part} of ${release} with ${client} client`, async () => {
+      await using folder = await temporaryFolder();
+      await assemble(folder.path, release, hasOwnClient);
+      await body(folder.path);
+    });
+  };
+  const testSuite = (suite: string, paths: readonly string[]): void =>
+    test(suite, async (tree) => {
+      const runFiles = hasOwnClient ? runWithPermissions : runMostlyInMemory;
+      const { failures, errors } = await runFiles(tree, filesToRun(tree, paths));
+      const names = failures.map((line) => line.replace(/ => \S+$/, ""));
+      const expected = DIFFERENCES
+        .filter((each) => each.release === release && (each.suite ?? "conformance") === suite)
+        .filter((each) => !(each.isInClient && hasOwnClient))
+        .map((each) => each.test);
+      const failed = names.map((name) => expected.find((end) => name.endsWith(end)) ?? name);
+      assertEquals(failed.sort(), expected.sort(), errors);
+    });
+
+  if (!hasOwnClient) test("types", checkTypes);
+  test("examples", runExamples);
+  testSuite("generated handlers", [HANDLERS]);
+  testSuite("conformance", ["tests/conformance"]);
+  testSuite("interop", hasOwnClient ? ["tests/interop"] : ADAPTERS);
 }

@@ -7,6 +7,7 @@ import { Buffer } from "node:buffer";
 import { Random } from "../../simulation/random.ts";
 import { connectTo } from "../../support/dev_client.ts";
 import { poll } from "../../support/poll.ts";
+import { TEST_SEED } from "../../support/seed.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { type Browser, onFelix, type Untyped, World } from "./world.ts";
 
@@ -227,7 +228,7 @@ class Run {
 }
 
 Deno.test("three servers behave as one with the default adapter", async (test) => {
-  const first = Number(Deno.env.get("SOCKET_IO_SEED") ?? Math.floor(Math.random() * 1e9));
+  const first = Number(Deno.env.get("SOCKET_IO_SEED") ?? TEST_SEED);
   const [streams, caches] = [[{ name: "events", durable: true }], [{ name: "sessions" }]];
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
   await using broker = await DevBroker.start({ durable: true, catalog });

@@ -5,6 +5,7 @@
 import { parseArgs } from "node:util";
 import { Random } from "../../simulation/random.ts";
 import { print } from "../../support/print.ts";
+import { TEST_SEED } from "../../support/seed.ts";
 import { configure } from "./config_steps.ts";
 import { type Difference, DIFFERENCES } from "./differences.ts";
 import { GROUP_STEPS } from "./group_steps.ts";
@@ -36,7 +37,7 @@ const STEPS = [
 ].flatMap((steps) => Object.entries<Step>(steps))
   .filter(([name]) => name === (values.only ?? name));
 
-const firstSeed = Number(values.seed ?? Math.floor(Math.random() * 1e9));
+const firstSeed = Number(values.seed ?? TEST_SEED);
 const seeds = Number(values.seeds ?? 1000);
 const listed = new Map<Difference, number>();
 /** The seeds of each unlisted difference, by its line without versions. */

@@ -2,13 +2,13 @@
 // `deno task sim` runs more seeds.
 
 import { assert, assertEquals } from "@std/assert";
+import { TEST_SEED } from "../../support/seed.ts";
 import { simulateMany } from "../many_seeds.ts";
 import { PROFILES } from "./profile.ts";
 import { World } from "./world.ts";
 
 Deno.test("raft simulation: every profile passes for 30 s and replays exactly", async () => {
-  const first = Math.floor(Math.random() * 1_000_000);
-  const seeds = PROFILES.keys().map((index) => first + index);
+  const seeds = PROFILES.keys().map((index) => TEST_SEED + index);
   const result = await simulateMany({ subject: "raft", seeds, seconds: 30, twice: true });
   const failure = result.failed === null ? "" : `seed ${result.failed}: ${result.failure}`;
   assertEquals(failure, "");
