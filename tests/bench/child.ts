@@ -137,6 +137,12 @@ export function residentBytes(pid: number): number {
   return Number(match?.[1] ?? 0) * 1024;
 }
 
+/** The most resident bytes that process `pid` has had; 0 where /proc is missing. */
+export function peakResidentBytes(pid: number): number {
+  const match = /VmHWM:\s+(\d+) kB/.exec(readProc(`/proc/${pid}/status`));
+  return Number(match?.[1] ?? 0) * 1024;
+}
+
 /**
  * Returns the text of a `/proc` file, or "" if it is missing. Uses `cat`, because Deno requires all
  * permissions to read `/proc` directly.
