@@ -8,6 +8,7 @@ import * as install from "./install.ts";
 import { checkKills } from "./kills.ts";
 import { checkMirror } from "./mirror.ts";
 import { checkRebalance, driverOf, kcatDriver } from "./rebalance.ts";
+import { checkStreamMirror } from "./stream_mirror.ts";
 import { checkStreams } from "./streams.ts";
 import { checkRefusal, checkTools } from "./tools.ts";
 import { inWorld, type World } from "./world.ts";
@@ -58,6 +59,7 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     tools: await install.kafkaTools(),
     mirror: await install.mirrorMaker(),
   }), checkMirror),
+  "stream-mirror": withClient(install.kafkaJs, checkStreamMirror),
   "franz-go-tests": withClient(install.franzGoTests, checkFranzGoTests),
   "connect": withClient(async () => ({
     java: await install.kafkaConnect(),

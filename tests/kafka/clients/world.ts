@@ -58,7 +58,11 @@ export class Program implements AsyncDisposable {
 export class World {
   readonly #programs: Program[] = [];
 
-  constructor(readonly machines: Machines, readonly brokers: string) {}
+  constructor(
+    readonly machines: Machines,
+    readonly brokers: string,
+    readonly servers: readonly number[],
+  ) {}
 
   /** Runs a command that must succeed; resolves to its output. */
   run(command: string): Promise<string> {
@@ -104,7 +108,7 @@ export class World {
   report(): void {
     const show = (name: string, text: string) =>
       text !== "" && print(`--- ${name}\n${text.slice(-REPORTED_CHARACTERS)}`);
-    for (const server of SERVERS) show(`server ${server}`, this.machines.log(server));
+    for (const server of this.servers) show(`server ${server}`, this.machines.log(server));
     for (const { name, lines, errors } of this.#programs) {
       show(`${name}, output`, lines.slice(-5).join("\n"));
       show(`${name}, errors`, errors);
@@ -118,11 +122,15 @@ export function until<T>(what: string, ask: () => T | Promise<T>) {
 }
 
 /** Runs `check` against a new cluster. */
-export async function inWorld(check: (world: World) => Promise<void>): Promise<void> {
+export async function inWorld(
+  check: (world: World) => Promise<void>,
+  servers: readonly number[] = SERVERS,
+): Promise<void> {
   const { flags, kafkaPort } = await freeKafkaPorts();
   await using machines = await Machines.create({});
-  await machines.launch(SERVERS, { flags });
-  const world = new World(machines, SERVERS.map((id) => `127.0.0.${id}:${kafkaPort}`).join());
+  await machines.launch(servers, { flags });
+  const brokers = servers.map((id) => `127.0.0.${id}:${kafkaPort}`).join();
+  const world = new World(machines, brokers, servers);
   try {
     await configureClients(world);
     await check(world);

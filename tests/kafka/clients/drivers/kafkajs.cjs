@@ -1,4 +1,4 @@
-// Drives KafkaJS for rebalance.ts: gzip, and a credential as the password.
+// Drives KafkaJS for rebalance.ts and stream_mirror.ts: gzip, and a credential as the password.
 
 const { readFileSync } = require("node:fs");
 const process = require("node:process");
@@ -40,4 +40,49 @@ async function consume(topic, groupId) {
   });
 }
 
-({ produce, consume })[process.argv[2]](...process.argv.slice(3));
+/** Produces the messages of a JSON file. */
+async function send(topic, file) {
+  const producer = kafka.producer();
+  await producer.connect();
+  await producer.send({ topic, messages: JSON.parse(readFileSync(file, "utf8")) });
+  await producer.disconnect();
+}
+
+/** Prints a group's next `count` messages as JSON, and commits nothing. */
+async function read(topic, groupId, count) {
+  const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 500 });
+  await consumer.connect();
+  await consumer.subscribe({ topic, fromBeginning: true });
+  const messages = [];
+  await new Promise((resolve, reject) => {
+    const eachMessage = ({ partition, message: { key, value, timestamp, headers } }) => {
+      const texts = Object.entries(headers).map(([name, text]) => [name, `${text}`]);
+      messages.push({
+        partition,
+        key: key && `${key}`,
+        value: value && `${value}`,
+        timestamp,
+        headers: Object.fromEntries(texts),
+      });
+      if (messages.length === Number(count)) resolve();
+    };
+    consumer.run({ autoCommit: false, eachMessage }).catch(reject);
+  });
+  await consumer.disconnect();
+  stdout.write(JSON.stringify(messages));
+}
+
+/** Commits a group's offsets, each given as `PARTITION:OFFSET`. */
+async function commit(topic, groupId, ...positions) {
+  const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 500 });
+  await consumer.connect();
+  await consumer.subscribe({ topic });
+  await consumer.run({ autoCommit: false, eachMessage() {} });
+  await consumer.commitOffsets(positions.map((position) => {
+    const [partition, offset] = position.split(":");
+    return { topic, partition: Number(partition), offset };
+  }));
+  await consumer.disconnect();
+}
+
+({ produce, consume, send, read, commit })[process.argv[2]](...process.argv.slice(3));
