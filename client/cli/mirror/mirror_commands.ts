@@ -7,14 +7,22 @@ import { SUBJECTS, YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
-import { table } from "../output/text.ts";
+import { duration, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { clusterOf } from "./client_cluster.ts";
 import type { Offsets } from "./cluster.ts";
 import { promote, translateOffsets } from "./promotion.ts";
 import { runMirrors } from "./run_mirrors.ts";
 import { findState, type MirrorState, requireState } from "./state.ts";
-import { groupsNote, listText, type MirrorStatus, mirrorText, statusOf } from "./status.ts";
+import {
+  groupsNote,
+  listText,
+  type MirrorStatus,
+  mirrorText,
+  shardsOf,
+  statusOf,
+  worstLagMs,
+} from "./status.ts";
 import { MirrorStoppedError } from "./stop.ts";
 
 const DEFAULT_MAX_LAG_MS = 60_000;
@@ -114,7 +122,16 @@ async function promoteMirror(call: Call): Promise<void> {
   const cluster = clusterOf(client);
   await requireState(cluster, stream);
   call.confirm(`End the stream mirror ${stream} permanently?`);
-  const { state, groups, kafkaGroups } = await promote(cluster, stream);
+  const { state, groups, kafkaGroups } = await promote(cluster, stream).catch(async (error) => {
+    const saved = await findState(cluster, stream).catch(() => null);
+    if (saved?.isPromoted && !call.json) {
+      call.host.err(
+        `warning: ${visible(stream)} is promoted, but its groups may not have been started; ` +
+          "promote it again before you start their consumers\n",
+      );
+    }
+    throw error;
+  });
   const rows = [
     ...groups.map(({ group, shard, offset, moved }) => {
       return [group, `${shard}`, `${offset}`, moved ? "started" : "kept its position"];
@@ -123,7 +140,7 @@ async function promoteMirror(call: Call): Promise<void> {
       return [group, `${shard}`, `${offset}`, "set it with Kafka's tools"];
     }),
   ];
-  const warnings = promotionWarnings(state);
+  const warnings = promotionWarnings(state, Date.now());
   const text = rows.length === 0 ? "" : table(["GROUP", "SHARD", "OFFSET", "RESULT"], rows);
   const title = `${visible(stream)} is promoted\n`;
   call.print({ stream, groups, kafkaGroups, warnings }, title + text);
@@ -131,14 +148,21 @@ async function promoteMirror(call: Call): Promise<void> {
   for (const warning of warnings) call.host.err(`warning: ${visible(warning)}\n`);
 }
 
-/** What the promoted stream is known to lack. */
-function promotionWarnings(state: MirrorState): string[] {
+/** What the promoted stream lacks, or may lack. */
+export function promotionWarnings(state: MirrorState, nowMs: number): string[] {
   const warnings = state.shards.flatMap(({ stopped, position, sourceEnd }, shard) => {
     if (stopped !== null) return [`shard ${shard} had stopped (${stopped.reason})`];
     if (position === null) return [`no relay has reported on shard ${shard}`];
     const lag = sourceEnd - position.source.next;
     return lag > 0 ? [`shard ${shard} was ${lag} offsets behind at its last report`] : [];
   });
+  // A relay that died while it was current has left a last report without any lag.
+  const lagMs = worstLagMs(shardsOf(state, nowMs));
+  if (lagMs > DEFAULT_MAX_LAG_MS && lagMs < Infinity) {
+    warnings.push(
+      `the copy was last complete ${duration(lagMs)} ago; newer records may be missing`,
+    );
+  }
   const note = groupsNote(state);
   return note === null ? warnings : [...warnings, note];
 }
