@@ -23,6 +23,7 @@ export const SERVER_PAGES: readonly string[] = [
   "http",
   "kafka",
   "metrics",
+  "mirrors",
   "operations",
   "performance",
   "production",
