@@ -4,7 +4,7 @@ groups:
   - name: felix
     rules:
       - alert: FelixTargetDown
-        expr: up{job=~".*felix.*"} == 0 or (up == 0 and on (cluster, namespace, job, instance) last_over_time(felix_ready_state[1d]))
+        expr: (up{job=~".*felix.*"} == 0 unless on (cluster, namespace, job, instance) last_over_time(felix_mirror_started[1d])) or (up == 0 and on (cluster, namespace, job, instance) last_over_time(felix_ready_state[1d]))
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -301,3 +301,36 @@ groups:
             placement, failover or metadata change.
           description: >-
             Two of three must run and reach each other. Check `/ready` on each.
+      # The smallest lag counts, because one working relay is enough.
+      - alert: FelixMirrorBehind
+        expr: min by (cluster, namespace, stream) (felix_mirror_lag_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The stream mirror {{ $labels.stream }} is more than a minute behind its source.
+          description: >-
+            Run `felix mirror show STREAM`, and read the relay's log. Does it reach both clusters?
+      - alert: FelixMirrorStopped
+        expr: max by (cluster, namespace, stream, reason) (felix_mirror_shard_stopped) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            A shard of the stream mirror {{ $labels.stream }} has stopped: {{ $labels.reason }}.
+          description: >-
+            Run `felix mirror show STREAM`, and see when a shard stops
+            (docs/mirrors.md#when-a-shard-stops).
+      # A relay exits once every shard has stopped. The average also catches one that is restarted
+      # again and again, and so responds to a few scrapes.
+      - alert: FelixMirrorRelayDown
+        expr: last_over_time(felix_mirror_started[1d]) and on (cluster, namespace, job, instance) avg_over_time(up[5m]) < 0.5
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: Prometheus cannot scrape this relay of the stream mirror {{
+            $labels.stream }}.
+          description: >-
+            Run `felix mirror show STREAM`: a relay exits once every shard has stopped. Start the
+            relay, or remove the target if the mirror was promoted.

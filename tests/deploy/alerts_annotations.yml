@@ -26,3 +26,17 @@ tests:
               summary: "Something is not served: disk_full."
               description: >-
                 Run `felix cluster status`, and see findings (docs/troubleshooting.md#findings).
+  - interval: 1m
+    input_series:
+      - series: felix_mirror_shard_stopped{stream="orders",shard="0",reason="gap"}
+        values: 1x5
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: FelixMirrorStopped
+        exp_alerts:
+          - exp_labels: { severity: critical, stream: orders, reason: gap }
+            exp_annotations:
+              summary: "A shard of the stream mirror orders has stopped: gap."
+              description: >-
+                Run `felix mirror show STREAM`, and see when a shard stops
+                (docs/mirrors.md#when-a-shard-stops).

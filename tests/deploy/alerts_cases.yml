@@ -353,3 +353,53 @@ tests:
       - eval_time: 11m
         alertname: FelixBackupOverdue
         exp_alerts: [{ exp_labels: { severity: warning, cluster: east } }]
+  - name: a stream mirror is behind only if all its relays report that
+    interval: 1m
+    input_series:
+      - series: felix_mirror_lag_seconds{stream="orders",instance="a"}
+        values: 0+60x15
+      - series: felix_mirror_lag_seconds{stream="orders",instance="b"}
+        values: 2x7 62+60x7
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: FelixMirrorBehind
+        exp_alerts: []
+      - eval_time: 14m
+        alertname: FelixMirrorBehind
+        exp_alerts: [{ exp_labels: { severity: warning, stream: orders } }]
+  - name: stopped shards of a stream mirror give one alert for each reason, until they continue
+    interval: 1m
+    input_series:
+      - series: felix_mirror_shard_stopped{stream="orders",shard="0",reason="gap",instance="a"}
+        values: 1x3 stale
+      - series: felix_mirror_shard_stopped{stream="orders",shard="1",reason="gap",instance="b"}
+        values: 1x3 stale
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: FelixMirrorStopped
+        exp_alerts: [{ exp_labels: { severity: critical, stream: orders, reason: gap } }]
+      - eval_time: 5m
+        alertname: FelixMirrorStopped
+        exp_alerts: []
+  - name: a relay that keeps exiting alerts until its target is removed, and a restart does not
+    interval: 1m
+    input_series:
+      - series: up{job="felix",instance="exits"}
+        values: 1x4 0x3 1 0x3 stale
+      - series: felix_mirror_started{job="felix",instance="exits",stream="orders"}
+        values: 1x4 stale _x3 0 stale
+      - series: up{job="felix",instance="restarts"}
+        values: 1x7 0 1x11
+      - series: felix_mirror_started{job="felix",instance="restarts",stream="orders"}
+        values: 1x7 stale 1x11
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FelixMirrorRelayDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: felix, instance: exits, stream: orders }
+      - eval_time: 13m
+        alertname: FelixTargetDown
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: FelixMirrorRelayDown
+        exp_alerts: []

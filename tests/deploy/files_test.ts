@@ -12,7 +12,7 @@ Deno.test("images and units size the heap by their memory limit", () => {
   for (
     const file of [
       "Dockerfile",
-      ...["broker", "controlplane", "server"].map((name) => `felix-${name}.service`),
+      ...["broker", "controlplane", "server", "mirror"].map((name) => `felix-${name}.service`),
     ]
   ) {
     assertMatch(read(`deploy/${file}`), /^(?:ENV |Environment=).* DENO_USE_CGROUPS=1$/m);

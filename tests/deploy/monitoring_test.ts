@@ -1,8 +1,10 @@
-// The alerts explain themselves, and alerts and dashboard query only metrics that a cluster
-// reports.
+// The alerts explain themselves, and alerts and dashboard query only metrics that a cluster or a
+// stream mirror reports.
 
 import { assertEquals } from "@std/assert";
 import { parse, stringify } from "yaml";
+import { NEW_SHARD, newState } from "../../client/cli/mirror/state.ts";
+import { metricsPage } from "../../client/cli/mirror/watch.ts";
 import {
   type ClusterFile,
   connectToCluster,
@@ -63,6 +65,15 @@ async function pagesOfCluster(state: string, brokers: ClusterFile["brokers"]): P
   return (await Promise.all(brokers.map(({ metrics }) => read(metrics)))).join("") + leader;
 }
 
+/** The metrics page of a stream mirror's relay whose shard has stopped. */
+function pageOfRelay(): string {
+  const shards = { sourceShards: 1, shards: 1 };
+  const definition = { source: "orders", ...shards, subjects: [], without: [], keyToken: 0 };
+  const stopped = { ...NEW_SHARD, stopped: { reason: "gap", message: "" } };
+  const state = { ...newState(definition, "1"), shards: [stopped] };
+  return metricsPage(new Map([["orders", { state, copiedRecords: 0 }]]), 0, 0);
+}
+
 Deno.test("every alert has a summary and an action, and is evaluated per cluster", () => {
   assertEquals(alerts().length > 8, true);
   for (const { alert, expr, annotations } of rules()) {
@@ -98,7 +109,7 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
   }
   // A new cluster is still rebalancing, and no broker reports a shard while it moves.
   await poll(async () => {
-    const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
+    const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers) + pageOfRelay());
     // Add a sample for the lag metric, which a Prometheus recording rule derives from the committed
     // offsets, with their labels.
     const committed = samples.find(({ name }) => name === "felix_kafka_group_committed_offset");

@@ -6,6 +6,8 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { parse, parseAllDocuments } from "yaml";
+import { launchWithStandby, mirrorBlock, Relay } from "../cluster/standby.ts";
+import { freePorts } from "../support/free_ports.ts";
 import { Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -130,6 +132,38 @@ Deno.test("a server run as its systemd unit says keeps a record across a restart
   await expectDrain(machines, 1);
   await start();
   await machines.expectRecords(["hello"]);
+});
+
+Deno.test("a relay run as its systemd unit says copies, and ends after a promotion", async () => {
+  await using machines = await Machines.create();
+  const { shell, folder } = machines;
+  await launchWithStandby(machines);
+  await machines.felix("stream create orders --shards 2");
+  await shell.type(await mirrorBlock("credential create relay"));
+  const [port] = await freePorts(1);
+  const local = (text: string) =>
+    text.replaceAll("/etc/", `${folder}/etc/`).replace("9470", `${port}`);
+  const steps = documented("felix-mirror.service").filter((line) => /^(mkdir|mv|echo) /.test(line));
+  await shell.type(local(steps.join("\n")));
+  const unit = local(read("deploy/felix-mirror.service"));
+  const value = (key: string) => new RegExp(`^${key}=(.*)$`, "m").exec(unit)?.[1] ?? "";
+  assertEquals(value("Restart"), "on-failure");
+  const settings = `export "$(cat ${value("EnvironmentFile")})" ${value("Environment")}`;
+  const start = () =>
+    new Relay(machines, `unset FELIX_CLI_CONFIG; ${settings}`, value("ExecStart"));
+  const copy = async (relay: Relay, record: string) => {
+    await machines.felix(`pub orders ${record}`);
+    await relay.untilMetric(port, 'felix_mirror_copied_records_total{stream="orders"} 1');
+  };
+  await using first = start();
+  await copy(first, "hello");
+  assertEquals(await first.stop(), 0, first.log);
+  await using second = start();
+  await copy(second, "again");
+  await shell.type(await mirrorBlock("mirror promote orders"));
+  assertEquals(await second.ended(), 0, second.log);
+  const copies = "felix --context standby/admin sub orders --from earliest --count 2";
+  assertEquals(await shell.type(`${copies} | sort`), "again\nhello\n");
 });
 
 interface Pod {
