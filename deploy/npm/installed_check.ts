@@ -5,6 +5,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { mirrorAndPromote } from "../../tests/cluster/standby.ts";
 import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
 import { foundAndReplace, Machines } from "../../tests/support/clusters/machines.ts";
 import { programOf, promisedBy } from "../../tests/support/clusters/shell_page.ts";
@@ -350,6 +351,13 @@ Deno.test("the package starts a cluster, and Node connects with credentials", as
   await foundAndReplace(machines);
   await Deno.writeTextFile(`${folder.path}/program.mjs`, WITH_CREDENTIALS);
   assertMatch(await run("node", ["program.mjs"], folder.path), /true.* hello\n/);
+});
+
+Deno.test("the package mirrors a stream to another cluster, and promotes it", async () => {
+  await using folder = await temporaryFolder();
+  await run("npm", ["install", "--prefix", ".", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
+  await using machines = new Machines(folder.path, `${folder.path}/node_modules/.bin`);
+  await mirrorAndPromote(machines);
 });
 
 Deno.test("the README's commands and the tour work in an empty folder", async (context) => {
