@@ -100,6 +100,16 @@ async function widen(clusters: Clusters): Promise<void> {
   }
 }
 
+async function skipTheSetup({ machines }: Clusters): Promise<void> {
+  const allow =
+    "--allow stream.read,stream.append:early --allow cache.read,cache.write:felix-mirrors";
+  const command = "felix mirror run orders --as early --source prod/admin --context standby/admin";
+  const run = await asRole(machines, "early", allow, `${command} 2>&1 || echo "exit $?"`);
+  assertMatch(await machines.shell.type(run), /has no stream early; create it .*\nexit 4\n$/);
+  await machines.shell.type("felix --context standby/admin stream create early --shards 2");
+  assertMatch(await machines.shell.type(run), /has no cache felix-mirrors; .*\nexit 4\n$/);
+}
+
 async function copyToStaging({ machines, prod, standby }: Clusters): Promise<void> {
   const creates = "--allow stream.read,stream.append,stream.manage:orders-eu " +
     "--allow cache.read,cache.write,cache.manage:felix-mirrors";
@@ -119,7 +129,7 @@ async function copyToStaging({ machines, prod, standby }: Clusters): Promise<voi
   assertEquals((await copied()).length, 5);
 }
 
-/** Rotates both credentials of the relay, and waits until the tokens of the old ones are refused. */
+/** Rotates both credentials of the relay, and waits until the old secrets are refused. */
 async function rotate(machines: Machines): Promise<void> {
   await using source = await connect({ credentials: credentialsIn(machines, "relay/source") });
   await using target = await connect({ credentials: credentialsIn(machines, "relay/target") });
@@ -197,6 +207,7 @@ Deno.test("streams are mirrored by following docs/mirrors.md", async (test) => {
   await using standby = await connect({ credentials: other });
   const clusters = { machines, prod, standby };
   await halfFinished(clusters, "orders");
+  await test.step("a relay names what it may not create", () => skipTheSetup(clusters));
   await test.step("selected subjects are copied to staging", () => copyToStaging(clusters));
   await test.step("a cut-over loses and repeats nothing", () => cutOver(clusters));
   await test.step("a stream is widened with its history", () => widen(clusters));

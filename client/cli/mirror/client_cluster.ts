@@ -2,7 +2,7 @@
 // stores them: their payloads are not copied, and their reserved headers are not hidden.
 
 import type { FelixClient } from "../../client_types.ts";
-import { ProtocolError, UnsupportedError } from "../../errors/classes.ts";
+import { AuthError, ProtocolError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import { publishIf } from "../../publish/publish_if.ts";
@@ -36,6 +36,17 @@ export function clusterOf(client: FelixClient): MirrorCluster {
   };
 }
 
+/** The control plane's refusal to create something names neither it nor the cluster. */
+function explainCreation(kind: "stream" | "cache", name: string): (error: unknown) => never {
+  return (error) => {
+    const isRefused = error instanceof FelixError && error.message.includes(`${kind}.manage`);
+    if (!isRefused) throw error;
+    const message = `the target's cluster has no ${kind} ${name}; create it with ` +
+      `\`felix ${kind} create\`, or give the target's credential ${kind}.manage`;
+    throw new AuthError("forbidden", { message, operation, cause: error });
+  };
+}
+
 function savedValuesOf(client: FelixClient): SavedValues {
   const cache = client.cache(STATE_CACHE);
   const options = { timeoutMs: ASK_MS };
@@ -62,6 +73,7 @@ function savedValuesOf(client: FelixClient): SavedValues {
     async putIf(name, text, version) {
       const stored = version === "absent"
         ? await client.cache(STATE_CACHE, { create: true }).putIf(name, text, version)
+          .catch(explainCreation("cache", STATE_CACHE))
         : await cache.putIf(name, text, version, options);
       return stored !== null;
     },
@@ -73,7 +85,10 @@ function streamOf(client: FelixClient, name: string, signal: AbortSignal): Mirro
   let probed: { readonly count: number; readonly isPartial: boolean } | null = null;
   return {
     routing: () => stream.routing({ signal }),
-    create: (shards) => client.stream(name, { create: { shards } }).routing({ signal }),
+    create: (shards) =>
+      client.stream(name, { create: { shards } }).routing({ signal }).catch(
+        explainCreation("stream", name),
+      ),
     // A signal for each shard, because Node warns of one that has many listeners.
     shard: (index) => shardOf(stream, index, AbortSignal.any([signal])),
     async groups() {
