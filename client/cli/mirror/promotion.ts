@@ -31,14 +31,15 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
   const target = cluster.stream(name);
   const groups = [];
   for (const group of state.groups?.groups ?? []) {
-    const next = await translated(target, state.definition, group.next);
+    const next = await translated(target, state.definition, group.next, state.groups?.readMs);
     for (const { shard, offset, moved } of await target.startGroup({ ...group, next })) {
       groups.push({ group: group.name, shard, offset: Number(offset), moved });
     }
   }
   const kafkaGroups = [];
   for (const group of state.groups?.kafkaGroups ?? []) {
-    const next = await translated(target, state.definition, group.next);
+    const readMs = state.groups?.kafkaReadMs ?? undefined;
+    const next = await translated(target, state.definition, group.next, readMs);
     for (const [shard, offset] of Object.entries(next)) {
       kafkaGroups.push({ group: group.name, shard: Number(shard), offset });
     }
@@ -69,11 +70,12 @@ async function translated(
   target: MirrorStream,
   { shards, sourceShards }: Definition,
   next: Offsets,
+  atMs?: number,
 ): Promise<Offsets> {
   const found: Record<number, number> = {};
   await Promise.all(Array.from({ length: shards }, async (_, shard) => {
     const offset = next[shard % sourceShards];
-    if (offset !== undefined) found[shard] = await translate(target.shard(shard), offset);
+    if (offset !== undefined) found[shard] = await translate(target.shard(shard), offset, atMs);
   }));
   return found;
 }

@@ -118,7 +118,8 @@ export class Relay {
    */
   async run(): Promise<void> {
     const { signal, log } = this.#options;
-    const started = await whenReachable(this.#options, () => this.#start());
+    let attempt = 0;
+    const started = await whenReachable(this.#options, () => this.#start(attempt++));
     if (started === null) return;
     const failures = started.isPromoted ? [] : await this.#copy(started.definition);
     if (this.#saved?.isPromoted) return log("the mirror was promoted, so nothing more is copied");
@@ -133,16 +134,17 @@ export class Relay {
     if (failures.length > 0) throw failures[0];
   }
 
-  /** Creates the target and the saved state if they are missing. */
-  async #start(): Promise<MirrorState> {
+  /**
+   * Creates the target and the saved state if they are missing. Rule 10: each attempt asks another
+   * shard, so that an unavailable shard does not prevent the start.
+   */
+  async #start(attempt: number): Promise<MirrorState> {
     const { target, targetStream, clock, isOnce, skipsGaps, log } = this.#options;
-    const definition = await this.#define();
-    const { logId } = await this.#target.shard(0).tail();
-    let isNew = false;
+    const definition = await this.#define(attempt);
+    const asked = attempt % definition.shards;
     const state = await updateState(target.saved, targetStream, async (saved) => {
-      const current = saved && await isCurrent(target, targetStream, saved) ? saved : null;
-      isNew = current === null;
-      return current ?? newState(definition, logId);
+      if (saved !== null && await isCurrent(target, targetStream, saved, asked)) return saved;
+      return await this.#newState(definition);
     });
     this.#saved = state;
     if (state.isPromoted) return state;
@@ -152,7 +154,7 @@ export class Relay {
           `${describe(definition)}; give the same source and flags, or copy into a new stream`,
       );
     }
-    const common = { definition, clock, isOnce, skipsGaps, isNew };
+    const common = { definition, clock, isOnce, skipsGaps };
     this.#copies = state.shards.map((_, shard) =>
       new ShardCopy({
         ...common,
@@ -160,6 +162,7 @@ export class Relay {
         shard,
         source: this.#source.shard(shard % definition.sourceShards),
         target: this.#target.shard(shard),
+        targetStart: { next: state.targetStarts[shard] ?? 0, logId: state.targetLogId },
         saved: () => this.#saved?.shards[shard] ?? NEW_SHARD,
         reload: () => this.#reload(),
         log: (line) => log(`shard ${shard}: ${line}`),
@@ -168,11 +171,20 @@ export class Relay {
     return state;
   }
 
-  async #define(): Promise<Definition> {
+  async #newState(definition: Definition): Promise<MirrorState> {
+    // The log id comes first, so that the ends of a later stream are never saved as current.
+    const { logId } = await this.#target.shard(0).tail();
+    const ends = Array.from({ length: definition.shards }, async (_, shard) => {
+      return (await this.#target.shard(shard).tail()).next;
+    });
+    return newState(definition, logId, await Promise.all(ends));
+  }
+
+  async #define(attempt: number): Promise<Definition> {
     const { sourceStream: source, subjects, without, keyToken } = this.#options;
     const from = await this.#source.routing();
     // This fails for a source that has no log or may not be read, before the target is created.
-    await checkPlace(this.#source.shard(0), { next: 0, logId: "" });
+    await checkPlace(this.#source.shard(attempt % from.shards), { next: 0, logId: "" });
     const to = await this.#target.routing().catch((error) => {
       if (error instanceof NotFoundError) return this.#target.create(from.shards);
       throw error;

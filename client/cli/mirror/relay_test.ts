@@ -6,7 +6,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { VirtualClock } from "../../../tests/support/virtual_clock.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { toBytes } from "../../internal/bytes.ts";
-import { SYSTEM_CLOCK } from "./cluster.ts";
+import { type MirrorCluster, type SavedValues, SYSTEM_CLOCK } from "./cluster.ts";
 import { promote } from "./promotion.ts";
 import { Relay, type RelayOptions } from "./relay.ts";
 import { findState, requireState } from "./state.ts";
@@ -79,6 +79,19 @@ function failing(cluster: MemoryCluster, requests: RegExp, code = "connection"):
   return () => cluster.before = () => {};
 }
 
+/** `cluster` for a relay that creates the mirror, and then waits for `resumed`. */
+function pausedAfterStart(cluster: MemoryCluster, resumed: Promise<void>): MirrorCluster {
+  const putIf: SavedValues["putIf"] = async (name, text, version) => {
+    const isStored = await cluster.saved.putIf(name, text, version);
+    await resumed;
+    return isStored;
+  };
+  return {
+    stream: (name, signal) => cluster.stream(name, signal),
+    saved: { ...cluster.saved, putIf },
+  };
+}
+
 test("rule 1: two relays copy each record once, through failovers of both ends", async (world) => {
   const { from, to } = world;
   world.run();
@@ -135,6 +148,62 @@ test("rule 2: an emptied target stops the shard if the saved position is older",
   assertEquals(world.to.texts, ["b", "c"]);
 });
 
+test("rule 2: the relay that created the mirror repeats nothing after a pause", async (world) => {
+  const paused = Promise.withResolvers<void>();
+  world.from.publish("a");
+  world.run({ target: pausedAfterStart(world.target, paused.promise) });
+  await sleep(100);
+  await world.copy("b");
+  world.to.oldest = 2;
+  paused.resolve();
+  world.from.publish("c");
+  await sleep(10_000);
+  assertEquals(world.to.texts, ["c"]);
+});
+
+test("rule 2: what the target removed before the mirror began held no copies", async (world) => {
+  world.to.failOver();
+  world.to.oldest = 1;
+  const restore = failing(world.source, /tail/);
+  assertEquals(await world.copy("a"), "connection");
+  restore();
+  assertEquals([await world.copy(), world.to.texts], ["ok", ["a"]]);
+});
+
+test("rule 2: a relay that began after a gap does not pass it in silence", async (world) => {
+  const restore = failing(world.target, /append/);
+  world.from.publish("a", "b", "c");
+  world.from.oldest = 2;
+  assertEquals(await world.copy(), "connection");
+  restore();
+  // The late write of a relay that began before the source was trimmed.
+  const value = toBytes(`0 1 ${world.from.logId} 0`, "");
+  world.to.add(toBytes("a", ""), encodeRecordBlock({ headers: [{ name: "felix-origin", value }] }));
+  assertEquals([await world.copy(), world.to.texts], ["gap", ["a"]]);
+});
+
+test("rule 2: lost copies are copied again although their start was not saved", async (world) => {
+  await world.copy("a");
+  world.target.values.clear();
+  await world.copy("b");
+  world.to.failOver(0);
+  assertEquals([await world.copy(), world.to.texts], ["ok", ["a", "b"]]);
+});
+
+test("rule 2: a filter that rarely matches outlasts a failover and retention", async (world) => {
+  const block = encodeRecordBlock({ key: toBytes("other", ""), headers: [] });
+  world.run({ without: ["other"] });
+  for (let second = 0; second < 60; second++) {
+    world.from.add(new Uint8Array(0), block);
+    if (second === 5) world.to.failOver();
+    await sleep(1000);
+  }
+  world.to.oldest = 1;
+  world.from.publish("a");
+  await sleep(15_000);
+  assertEquals([world.to.texts, world.log], [["a"], ""]);
+});
+
 test("rule 3: a record with a forwarded origin does not rewind the mirror", async (world) => {
   await world.copy("a", "b");
   world.to.add(new Uint8Array(0), world.to.records[0]?.block);
@@ -171,6 +240,27 @@ test("rule 5: a recreated target stops the relay, and the next begins again", as
   assertEquals(await running, "target_recreated");
   assertEquals(await findState(world.target, "orders"), null);
   assertEquals([await world.copy(), to.texts], ["ok", ["a", "b"]]);
+});
+
+test("rule 5: a target that is recreated during the start gets no copies", async (world) => {
+  const paused = Promise.withResolvers<void>();
+  world.from.publish("a");
+  const running = world.run({ target: pausedAfterStart(world.target, paused.promise) });
+  await sleep(100);
+  const to = world.target.create("orders");
+  paused.resolve();
+  await sleep(100);
+  assertEquals(to.texts, []);
+  assertEquals(await running, "target_recreated");
+});
+
+test("rule 5: a gap that spans a failover of the source can be skipped", async (world) => {
+  await world.copy("a");
+  world.from.failOver();
+  world.from.publish("b", "c");
+  world.from.oldest = 3;
+  assertEquals(await world.run({ isOnce: true, skipsGaps: true }), "ok");
+  assertEquals(world.to.texts, ["a", "c"]);
 });
 
 test("rule 5: a gap stops the shard, unless it may be skipped", async (world) => {
@@ -255,6 +345,38 @@ test("rule 7: `isOnce` fails if a shard or the groups cannot be read", async (wo
   assertEquals([await world.copy(), world.to.texts], ["connection", ["a"]]);
 });
 
+test("rule 7: `isOnce` ends although the source has lost its end", async (world) => {
+  let reads = 0;
+  world.source.before = (request) => {
+    // The first three reads only check places.
+    if (request === "read" && ++reads === 4) world.from.failOver(1);
+  };
+  assertEquals([await world.copy("a", "b", "c"), world.to.texts], ["ok", ["a"]]);
+});
+
+test("rule 9: a group does not skip a record that has replaced a lost one", async (world) => {
+  world.from.publish("a");
+  world.run();
+  await sleep(1000);
+  world.source.groups = [{ name: "billing", next: { 0: 4 } }];
+  await sleep(5000);
+  failing(world.source, /groups/);
+  world.from.failOver(1);
+  world.from.publish("b");
+  await sleep(1000);
+  const { groups } = await promote(world.target, "orders");
+  assertEquals([world.to.texts, groups[0]?.offset], [["a", "b"], 1]);
+});
+
+test("a relay that has missed the promotion writes nothing after an application", async (world) => {
+  const running = world.run();
+  await sleep(2100);
+  await promote(world.target, "orders");
+  world.to.publish("own");
+  world.from.publish("late");
+  assertEquals([await running, world.to.texts], ["ok", ["own"]]);
+});
+
 test("rule 9: only a promotion starts a group, and it ends the relay", async (world) => {
   world.from.failOver();
   world.from.publish("a", "b");
@@ -287,6 +409,21 @@ test("rule 10: an unavailable shard holds up no other", async (world) => {
   world.run({ sourceStream: "wide", targetStream: "wide" });
   await sleep(100);
   assertEquals(world.target.log("wide", 2).texts, ["a"]);
+});
+
+test("rule 10: an unavailable first shard does not prevent a restart", async (world) => {
+  const wide = { sourceStream: "wide", targetStream: "wide" };
+  world.source.create("wide", 2);
+  await world.run({ ...wide, isOnce: true });
+  for (const cluster of [world.source, world.target]) {
+    cluster.before = (_, shard) => {
+      if (shard === 0) throw failure("connection");
+    };
+  }
+  world.source.log("wide", 1).publish("a");
+  world.run(wide);
+  await sleep(2000);
+  assertEquals(world.target.log("wide", 1).texts, ["a"]);
 });
 
 test("a saved value that cannot be read is refused, and left as it is", async ({ target }) => {

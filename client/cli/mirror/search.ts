@@ -27,8 +27,15 @@ export async function checkPlace(log: ShardLog, at: Place): Promise<void> {
   }
 }
 
-/** Where a reader of the target continues if it would have read the source from `offset` on. */
-export async function translate(target: ShardLog, offset: number): Promise<number> {
+/**
+ * Where a reader of the target continues if, at the Unix time `atMs`, it would have read the source
+ * from `offset` on. A later record may have a lower offset, if a failover has lost records.
+ */
+export async function translate(
+  target: ShardLog,
+  offset: number,
+  atMs = Infinity,
+): Promise<number> {
   let low = await target.oldest();
   const { next: end, logId } = await target.tail();
   let high = end;
@@ -36,14 +43,14 @@ export async function translate(target: ShardLog, offset: number): Promise<numbe
     const middle = low + Math.floor((high - low) / 2);
     const record = await recordAt(target, { next: middle, logId });
     if (record === "removed") low = await target.oldest();
-    else if (record !== "none" && isCopyBefore(record, offset)) low = Number(record.offset) + 1;
-    else high = middle;
+    else if (record === "none" || !isCopyBefore(record, offset, atMs)) high = middle;
+    else low = Number(record.offset) + 1;
   }
   return low;
 }
 
 /** A record that is no copy was written after all copies, as after a promotion. */
-function isCopyBefore(record: StreamRecord, offset: number): boolean {
+function isCopyBefore(record: StreamRecord, offset: number, atMs: number): boolean {
   const origin = originOf(record);
-  return origin !== null && origin.offset < offset;
+  return origin !== null && origin.offset < offset && Math.floor(origin.micros / 1000) <= atMs;
 }

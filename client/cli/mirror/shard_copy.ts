@@ -11,7 +11,7 @@ import { type Origin, type Original, originOf } from "./origin.ts";
 import { checkPlace, recordAt } from "./search.ts";
 import { countsOn, later, mergedShard, NEW_SHARD, SAVE_MS, sourceNextOf } from "./state.ts";
 import type { Definition, Position, ShardState } from "./state.ts";
-import { gapText, isDefinite, MirrorStoppedError, STOPS } from "./stop.ts";
+import { gapText, isDefinite, MirrorStoppedError, POSITION_LOST_TEXT, STOPS } from "./stop.ts";
 
 /** The average pause after a failure. */
 const RETRY_MS = 500;
@@ -19,7 +19,7 @@ const RETRY_MS = 500;
 const YIELD_MS = 2000;
 /** The pause after an empty page. After a second empty page, the shard waits for a record. */
 const POLL_MS = 20;
-/** How often an idle shard checks both ends again. */
+/** How often a shard that writes nothing checks both ends again. */
 const IDLE_MS = 30_000;
 /** With `isOnce`, this many failures in a row end the copy. */
 const ONCE_ATTEMPTS = 3;
@@ -40,8 +40,8 @@ export interface ShardCopyOptions {
   readonly skipsGaps: boolean;
   /** Whether to end at the source's present end. */
   readonly isOnce: boolean;
-  /** Whether this relay has created the mirror, so that no earlier one can have copied anything. */
-  readonly isNew: boolean;
+  /** The end of the target's shard when the mirror was created, and a log id of that stream. */
+  readonly targetStart: Place;
   /** The shard's saved state as it was last read, which another relay may have written. */
   saved(): ShardState;
   /** Reads the saved state again. */
@@ -61,8 +61,8 @@ export class ShardCopy {
   readonly #options: ShardCopyOptions;
   /** What this relay knows; `null` until it has found the position, or has stopped. */
   #state: ShardState | null = null;
-  /** The place of a saved position that the target was found to have lost. */
-  #lost: Place | null = null;
+  /** The place of a saved position that the target has lost, or that a later copy refutes. */
+  #invalid: Place | null = null;
   /** Whether the source has passed rule 4, and nothing has failed since. */
   #isVerified = false;
   #goal: Goal | null = null;
@@ -85,7 +85,7 @@ export class ShardCopy {
 
   /** `saved` with this relay's knowledge. */
   mergedWith(saved: ShardState): ShardState {
-    return this.#state === null ? saved : mergedShard(saved, this.#state, this.#lost);
+    return this.#state === null ? saved : mergedShard(saved, this.#state, this.#invalid);
   }
 
   /**
@@ -124,31 +124,33 @@ export class ShardCopy {
 
   /** Finds where to read and write next. @throws {MirrorStoppedError} */
   async #resume(mayWait = true): Promise<Position> {
-    const { source, target, clock, signal, skipsGaps, isOnce } = this.#options;
+    const { source, target, targetStart, clock, signal, skipsGaps, isOnce, log } = this.#options;
     // Look at the saved position first: the tail that is read next includes all that it counts on.
     const known = await this.#savedPosition();
     const { record, ...to } = await target.tail();
-    if (known !== null) await checkPlace(target, known.target).catch(stopIfRecreated);
+    await checkPlace(target, known?.target ?? { ...targetStart, next: 0 }).catch(stopIfRecreated);
     const origin = record && originOf(record);
     if (origin === null) throw STOPS.targetWritten(Number(record?.offset));
-    if (origin === undefined && !skipsGaps && await this.#hasRemovedCopies(known)) {
-      if (!mayWait) throw STOPS.positionLost();
-      // The relay that wrote those copies may be about to save its position.
-      await clock.sleep(3 * SAVE_MS, signal);
-      await this.#options.reload();
-      return await this.#resume(false);
+    if (origin === undefined && await target.oldest() > (known?.target ?? targetStart).next) {
+      // The removed offsets may have held copies, whose relay may be about to save its position.
+      if (mayWait) {
+        await clock.sleep(3 * SAVE_MS, signal);
+        await this.#options.reload();
+        return await this.#resume(false);
+      }
+      if (!skipsGaps) throw STOPS.positionLost();
+      log(`${POSITION_LOST_TEXT}; continuing from that position, which may copy records again`);
     }
-    const from = await this.#furthest(origin, known);
-    if (origin !== undefined) await this.#verify(origin, origin.logId);
-    if (from.last !== null && from.last !== origin) {
-      await this.#verify(from.last, from.source.logId);
-    }
+    const from = await this.#furthest(origin, Number(record?.offset ?? -1), known);
+    if (from.last !== null) await this.#verify(from.last, from.source.logId);
     await checkPlace(source, from.source).catch(stopIfSourceChanged);
     const position = { ...from, target: to };
     this.#adopt(position);
-    if (isOnce && this.#lastGoal === null) {
+    if (isOnce) {
       const askedMs = clock.nowMs();
-      this.#lastGoal = { end: (await source.tail()).next, askedMs };
+      const { next: end } = await source.tail();
+      // A source that has lost records may never reach its former end again.
+      if (end < (this.#lastGoal?.end ?? Infinity)) this.#lastGoal = { end, askedMs };
     }
     this.#isVerified = true;
     return position;
@@ -160,39 +162,46 @@ export class ShardCopy {
     const states = [this.#state ?? NEW_SHARD, saved];
     states.sort((a, b) => sourceNextOf(b) - sourceNextOf(a) || targetNextOf(b) - targetNextOf(a));
     for (const state of states) {
-      if (state.position === null || countsOn(state, this.#lost)) continue;
+      if (state.position === null || countsOn(state, this.#invalid)) continue;
       try {
         await checkPlace(this.#options.target, state.position.target);
         return state.position;
       } catch (error) {
         if (!hasCode(error, "cursor_in_future")) stopIfRecreated(error);
-        if (state === saved) this.#lost = state.position.target;
+        if (state === saved) this.#invalid = state.position.target;
       }
     }
     return null;
   }
 
-  /** Whether a target without records may have had copies that `known` does not account for. */
-  async #hasRemovedCopies(known: Position | null): Promise<boolean> {
-    if (known === null && this.#options.isNew && this.#state === null) return false;
-    return await this.#options.target.oldest() > (known?.target.next ?? 0);
-  }
-
-  /** Rules 1 and 2: after the newest copy's original, unless a saved position is further. */
+  /** Rules 1 and 2: after the original of the copy at `newest`, unless `known` includes that copy. */
   async #furthest(
     origin: Origin | undefined,
+    newest: number,
     known: Position | null,
   ): Promise<Omit<Position, "target">> {
-    if (known !== null && known.source.next > (origin?.offset ?? -1)) return known;
-    if (origin) return { source: { next: origin.offset + 1, logId: origin.logId }, last: origin };
+    if (known !== null && known.target.next > newest) return known;
+    if (origin !== undefined) {
+      // A relay may have begun after that original, unaware of the relay that copied it.
+      if (known !== null && known.source.next > origin.offset) this.#invalid = known.target;
+      return { source: { next: origin.offset + 1, logId: origin.logId }, last: origin };
+    }
     const { source, saved } = this.#options;
-    const { sourceStart, position } = this.#state ?? saved();
-    if (sourceStart !== null && position !== null) {
+    const { sourceStart, position } = this.mergedWith(saved());
+    if (position !== null) {
       // The target has lost every copy. What the source has removed since then is a gap.
-      return { source: { next: sourceStart, logId: position.source.logId }, last: null };
+      return { source: { next: sourceStart ?? 0, logId: position.source.logId }, last: null };
     }
     const { logId } = await source.tail();
-    return { source: { next: await source.oldest(), logId }, last: null };
+    return { source: await this.#skipTo(await source.oldest(), { next: 0, logId }), last: null };
+  }
+
+  /** The place at `next` in the source that leads to `from`, whose log id may be too old for it. */
+  async #skipTo(next: number, from: Place): Promise<Place> {
+    const { source } = this.#options;
+    const { logId } = await source.tail();
+    await checkPlace(source, from).catch(stopIfSourceChanged);
+    return { next, logId };
   }
 
   /** Rule 4: a log id need not tell two clusters apart, so compare the append time too. */
@@ -217,7 +226,7 @@ export class ShardCopy {
     }
     this.#state = {
       position,
-      sourceStart: before.sourceStart ?? saved.sourceStart ?? next,
+      sourceStart: before.sourceStart ?? (position.last === null ? next : null),
       sourceEnd: before.sourceEnd,
       completeMs: hasLostCopies ? timeOf(position.last) : before.completeMs,
       missed: Math.max(before.missed, saved.missed),
@@ -229,16 +238,19 @@ export class ShardCopy {
   async #copyFrom(position: Position): Promise<"complete" | "resume"> {
     const { clock, signal } = this.#options;
     let emptyPages = 0;
+    let checkedMs = clock.nowMs();
     while (position.source.next < (this.#lastGoal?.end ?? Infinity)) {
       const advanced = await this.#copyPage(position);
       if (advanced === null || signal.aborted) return "resume";
       emptyPages = advanced.source.next === position.source.next ? emptyPages + 1 : 0;
+      if (advanced.target.next > position.target.next) checkedMs = clock.nowMs();
       position = advanced;
       this.#noteSuccess();
-      if (emptyPages === 1) await clock.sleep(POLL_MS, signal);
-      if (emptyPages === 2) await this.#waitForRecord(position.source.next);
-      // Without a write, only a new look at the target shows that it has lost or gained records.
-      if (emptyPages === 3) return "resume";
+      // Without a write, only a new look at the target shows that it has lost or gained offsets.
+      const leftMs = Math.min(IDLE_MS, checkedMs + IDLE_MS - clock.nowMs());
+      if (leftMs <= 0) return "resume";
+      if (emptyPages % 2 === 1) await clock.sleep(POLL_MS, signal);
+      else if (emptyPages > 0) await this.#waitForRecord(position.source.next, leftMs);
     }
     this.#note({ completeMs: this.#lastGoal?.askedMs ?? null });
     return "complete";
@@ -323,19 +335,18 @@ export class ShardCopy {
     // Rule 6: another relay may have copied or scanned those records while this one was paused.
     await this.#options.reload();
     const { next, logId } = await target.tail();
-    if (next !== from.target.next) return null;
-    if (sourceNextOf(saved()) > from.source.next && !countsOn(saved(), this.#lost)) return null;
+    if (next !== from.target.next || logId !== from.target.logId) return null;
+    if (sourceNextOf(saved()) > from.source.next && !countsOn(saved(), this.#invalid)) return null;
     if (!skipsGaps) throw STOPS.gap(from.source.next, oldest);
+    const position = { ...from, source: await this.#skipTo(oldest, from.source) };
     log(gapText(from.source.next, oldest));
-    const source = { next: oldest, logId: from.source.logId };
-    const position = { source, target: { next, logId }, last: from.last };
     this.#note({ position, missed: (this.#state?.missed ?? 0) + oldest - from.source.next });
     return position;
   }
 
-  async #waitForRecord(next: number): Promise<void> {
+  async #waitForRecord(next: number, maxMs: number): Promise<void> {
     try {
-      await this.#options.source.waitForRecord(next, IDLE_MS);
+      await this.#options.source.waitForRecord(next, maxMs);
     } catch {
       // The next page reports whatever has ended the wait.
       await this.#pause(RETRY_MS);

@@ -36,7 +36,7 @@ export interface Position {
 /** One shard of the target. */
 export interface ShardState {
   readonly position: Position | null;
-  /** The offset of the source at which copying began. */
+  /** The offset of the source at which copying began; `null` if that was never saved. */
   readonly sourceStart: number | null;
   /** The source's end when it was last asked. */
   readonly sourceEnd: number;
@@ -64,6 +64,8 @@ export interface MirrorState {
   readonly definition: Definition;
   /** The log id of the target's shard 0, which tells the target from a later stream of its name. */
   readonly targetLogId: string;
+  /** By shard, the target's end when the mirror was created. */
+  readonly targetStarts: readonly number[];
   readonly isPromoted: boolean;
   readonly shards: readonly ShardState[];
   readonly groups: SavedGroups | null;
@@ -80,12 +82,17 @@ export const NEW_SHARD: ShardState = {
 };
 
 /** The state of a mirror that has copied nothing. */
-export function newState(definition: Definition, targetLogId: string): MirrorState {
+export function newState(
+  definition: Definition,
+  targetLogId: string,
+  targetStarts: readonly number[] = [],
+): MirrorState {
   const shards = Array.from({ length: definition.shards }, () => NEW_SHARD);
   return {
     version: STATE_VERSION,
     definition,
     targetLogId,
+    targetStarts,
     isPromoted: false,
     shards,
     groups: null,
@@ -104,14 +111,18 @@ export function countsOn({ position }: ShardState, place: Place | null): boolean
 }
 
 /**
- * Of several relays, the one that is furthest reports. A saved position that counts on `lost`, a
- * place that the target no longer has, is replaced by any report.
+ * Of several relays, the one that is furthest reports. A saved position that counts on `invalid`,
+ * a place that the target has lost or refuted, is replaced by any report.
  */
-export function mergedShard(saved: ShardState, own: ShardState, lost: Place | null): ShardState {
-  const missed = Math.max(saved.missed, own.missed);
-  if (countsOn(saved, lost)) return { ...own, missed };
-  if (sourceNextOf(own) < sourceNextOf(saved)) return { ...saved, missed };
-  return { ...own, missed, completeMs: later(saved.completeMs, own.completeMs) };
+export function mergedShard(saved: ShardState, own: ShardState, invalid: Place | null): ShardState {
+  const starts = [saved.sourceStart, own.sourceStart].filter((start) => start !== null);
+  const common = {
+    sourceStart: starts.length > 0 ? Math.min(...starts) : null,
+    missed: Math.max(saved.missed, own.missed),
+  };
+  if (countsOn(saved, invalid)) return { ...own, ...common };
+  if (sourceNextOf(own) < sourceNextOf(saved)) return { ...saved, ...common };
+  return { ...own, ...common, completeMs: later(saved.completeMs, own.completeMs) };
 }
 
 /** The later of two times, if there is one. */
@@ -145,7 +156,8 @@ function parseState(name: string, text: string): MirrorState {
   }
   if (Number(state?.version) > STATE_VERSION) refuse("is of a newer release; upgrade this command");
   const isWhole = state?.version === STATE_VERSION && Array.isArray(state.shards) &&
-    state.shards.length === state.definition?.shards && typeof state.targetLogId === "string";
+    state.shards.length === state.definition?.shards && typeof state.targetLogId === "string" &&
+    Array.isArray(state.targetStarts);
   return isWhole ? state as MirrorState : refuse(damaged);
 }
 
@@ -170,14 +182,18 @@ export async function updateState(
   }
 }
 
-/** Whether `state` is about the stream that now has this name, and not about an earlier one. */
+/**
+ * Whether `state` is about the stream that now has this name, and not about an earlier one. Any
+ * `shard` can tell, because offset 0 is a place in every generation.
+ */
 export async function isCurrent(
   cluster: MirrorCluster,
   name: string,
   { targetLogId }: MirrorState,
+  shard = 0,
 ): Promise<boolean> {
   try {
-    await checkPlace(cluster.stream(name).shard(0), { next: 0, logId: targetLogId });
+    await checkPlace(cluster.stream(name).shard(shard), { next: 0, logId: targetLogId });
     return true;
   } catch (error) {
     if (isRecreated(error)) return false;

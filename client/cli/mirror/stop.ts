@@ -33,6 +33,10 @@ export function gapText(from: number, oldest: number): string {
   return `the source has removed the offsets ${from} to ${oldest - 1}, which were not copied`;
 }
 
+/** Why it is unknown which records a target has had. */
+export const POSITION_LOST_TEXT = "the target has no record left, and has removed offsets after " +
+  "the saved position, which may have held copies";
+
 /** The error for each reason. */
 export const STOPS = {
   gap: (from: number, oldest: number) =>
@@ -61,8 +65,8 @@ export const STOPS = {
   positionLost: () =>
     new MirrorStoppedError(
       "position_lost",
-      "the target has removed its newest records, and the saved position is older than they " +
-        "were; to continue from that position, which may copy records again, pass --skip-gaps",
+      `${POSITION_LOST_TEXT}; to continue from that position, which may copy records again, ` +
+        "pass --skip-gaps",
     ),
   job: (offset: number) =>
     new MirrorStoppedError(
