@@ -1,7 +1,7 @@
 // A cluster for tests of stream mirrors: logs and saved values in memory, with the errors of a real
 // client. A test changes it directly, as retention, a failover or an operator would.
 
-import type { StreamRecord } from "@felix/wire";
+import { decodeRecordBlock, type StreamRecord } from "@felix/wire";
 import { CursorError, NotFoundError, OffsetMismatchError } from "../../../errors/classes.ts";
 import { fromUtf8 } from "../../../internal/bytes.ts";
 import { SYSTEM_CLOCK } from "../cluster.ts";
@@ -22,6 +22,8 @@ export class MemoryLog {
   /** By offset; `null` for an offset that holds no record. */
   readonly slots: (StreamRecord | null)[] = [];
   oldest = 0;
+  /** The offset up to which pages have been read. */
+  readEnd = 0;
   /** The offset at which each leader after the first began. */
   readonly #starts: number[] = [];
 
@@ -52,8 +54,19 @@ export class MemoryLog {
   /** A new leader that has the offsets below `end` begins, which takes an offset. */
   failOver(end = this.slots.length): void {
     this.slots.length = end;
+    this.readEnd = Math.min(this.readEnd, end);
     this.#starts.push(end);
     this.slots.push(null);
+  }
+
+  /** Whether `place` is a place in this log. */
+  has(place: Place): boolean {
+    try {
+      this.check(place);
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   /** Fails unless `place` is a place in this log. */
@@ -69,6 +82,12 @@ export class MemoryLog {
 
 function cursorError(code: "cursor_in_future" | "cursor_too_old", at: number, available: number) {
   return new CursorError(code, { ...about, requested: BigInt(at), available: BigInt(available) });
+}
+
+function matches({ block }: StreamRecord, filter: string): boolean {
+  const key = block && decodeRecordBlock(block).key;
+  const pattern = filter.replaceAll(".", "\\.").replaceAll("*", "[^.]+").replace(">", ".+");
+  return key !== undefined && new RegExp(`^${pattern}$`).test(fromUtf8(key));
 }
 
 export class MemoryCluster implements MirrorCluster {
@@ -140,7 +159,7 @@ export class MemoryCluster implements MirrorCluster {
       this.#ask(request, () => answer(this.log(name, shard)), shard);
     return {
       oldest: () => ask("oldest", (log) => log.oldest),
-      read: (from, { maxRecords, end = Infinity }) =>
+      read: (from, { maxRecords, end = Infinity, subjects }) =>
         ask("read", (log) => {
           log.check(from);
           if (from.next < log.oldest) throw cursorError("cursor_too_old", from.next, log.oldest);
@@ -148,8 +167,10 @@ export class MemoryCluster implements MirrorCluster {
           let { next } = from;
           while (next < Math.min(end, log.slots.length) && records.length < maxRecords) {
             const slot = log.slots[next++];
-            if (slot) records.push(slot);
+            if (!slot) continue;
+            if (subjects?.some((filter) => matches(slot, filter)) ?? true) records.push(slot);
           }
+          log.readEnd = Math.max(log.readEnd, next);
           return { records, next, logId: log.logId };
         }),
       tail: (from = { next: 0, logId: "" }) =>
