@@ -4,6 +4,7 @@
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
 import { MUTANTS as CLUSTER } from "./cluster/mutants.ts";
+import { MUTANTS as MIRROR } from "./mirror/mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { MUTANTS as RAFT } from "./raft/mutants.ts";
 import { MUTANTS as REPLICATION } from "./replication/mutants.ts";
@@ -17,6 +18,7 @@ export const PLACES = {
     scenarios: "broker/replication/",
   },
   cluster: { mutants: CLUSTER, folder: "broker", scenarios: "tests/simulation/cluster/scenarios" },
+  mirror: { mutants: MIRROR, folder: "client/cli/mirror", scenarios: "client/cli/mirror/" },
 } as const;
 
 type Subject = keyof typeof PLACES;
@@ -53,6 +55,10 @@ export function failureIn(output: string): Failure {
 function argumentsOf(subject: Subject, profile: string | null, seed: number, count = 1): string[] {
   const flags = ["--no-check", "--allow-read"];
   if (profile === null) return ["test", ...flags, "--fail-fast", PLACES[subject].scenarios];
+  if (subject === "mirror") {
+    const model = "client/cli/mirror/testing/main.ts";
+    return ["run", ...flags, model, `--seed=${seed}`, `--seeds=${count}`];
+  }
   const selection = subject === "cluster" ? ["--fail-fast", "--scenario"] : ["--profile"];
   return ["run", ...flags, "--allow-env", "tests/simulation/main.ts", subject]
     .concat(`--seed=${seed}`, `--seeds=${count}`, selection, profile);

@@ -2,6 +2,6 @@
 
 import { runSequence } from "./testing/model.ts";
 
-Deno.test("a mirror copies each record once and in order, or stops for a true reason", async (t) => {
-  for (let seed = 1; seed <= 15; seed++) await t.step(`seed ${seed}`, () => runSequence(seed));
+Deno.test("a mirror copies each record once, in order, or stops for a true reason", async (t) => {
+  for (let seed = 1; seed <= 30; seed++) await t.step(`seed ${seed}`, () => runSequence(seed));
 });

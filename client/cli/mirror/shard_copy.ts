@@ -174,7 +174,7 @@ export class ShardCopy {
     return null;
   }
 
-  /** Rules 1 and 2: after the original of the copy at `newest`, unless `known` includes that copy. */
+  /** Rules 1 and 2: after the original of the copy at `newest`, unless `known` includes it. */
   async #furthest(
     origin: Origin | undefined,
     newest: number,
