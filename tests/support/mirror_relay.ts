@@ -1,0 +1,43 @@
+// Runs and promotes a stream mirror within one cluster, through a client that the test has made.
+
+import type { FelixClient } from "@felix/client";
+import { clusterOf } from "../../client/cli/mirror/client_cluster.ts";
+import { SYSTEM_CLOCK } from "../../client/cli/mirror/cluster.ts";
+import { promote } from "../../client/cli/mirror/promotion.ts";
+import { Relay, type RelayOptions } from "../../client/cli/mirror/relay.ts";
+import { MirrorStoppedError } from "../../client/cli/mirror/stop.ts";
+
+export { STATE_CACHE } from "../../client/cli/mirror/client_cluster.ts";
+
+/** The streams of a relay, its log, and the options that differ from the command's defaults. */
+export type RelaySettings =
+  & Pick<RelayOptions, "sourceStream" | "targetStream" | "log">
+  & Partial<RelayOptions>;
+
+/** Runs a relay until it ends. Resolves to `ok`, or to the reason of a stop. */
+export async function runRelay(client: FelixClient, settings: RelaySettings): Promise<string> {
+  const relay = new Relay({
+    source: clusterOf(client),
+    target: clusterOf(client),
+    subjects: [],
+    without: [],
+    keyToken: undefined,
+    skipsGaps: false,
+    isOnce: false,
+    clock: SYSTEM_CLOCK,
+    signal: new AbortController().signal,
+    ...settings,
+  });
+  try {
+    await relay.run();
+    return "ok";
+  } catch (error) {
+    if (error instanceof MirrorStoppedError) return error.stop.reason;
+    throw error;
+  }
+}
+
+/** Promotes the mirror whose target is `name`. */
+export async function promoteMirror(client: FelixClient, name: string): Promise<void> {
+  await promote(clusterOf(client), name);
+}
