@@ -82,7 +82,10 @@ function atConnectionLimit(reachesThird: boolean): Scenario {
       };
       const writer = (await cluster.connect(options)).stream(STREAM);
       const reader = (await cluster.connect(options)).stream(STREAM);
+      const hasty = (await cluster.connect(options)).stream(STREAM);
       const crowd = await fillConnections(cluster, leader);
+      const once = { id: "hasty", dedupeMs: 600_000, timeoutMs: 3000 };
+      await assertRejects(() => hasty.publish("once", once), Error, "the handshake was refused");
       const reading = reader.read();
       const calls = [];
       for (let id = 0; id < 60; id++) {
