@@ -85,6 +85,7 @@ step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 1 --jobs 1
 step sim-service gate idle - deno task test "${found_faults[@]}"
 step sim-backup gate idle - deno task sim-backup --seeds 20
+step sim-mirror gate idle - deno task sim-mirror --seeds 100
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
 step mutants-apply gate idle - deno task test tests/simulation/mutation_test.ts
 step scenarios full idle - deno task test tests/simulation "${crash_tests[@]/#/--ignore=}" \
@@ -96,6 +97,7 @@ step replication-seeds full idle - deno task sim replication --seed "$new_seed" 
 step cluster-seeds full idle - deno task sim cluster --seed "$new_seed" --seeds 6 --jobs 1
 step service-seeds full idle - deno task sim service --seed "$new_seed" --seeds 100 --jobs 1
 step backup-seeds full idle - deno task sim-backup --seed "$new_seed" --seeds 400
+step mirror-seeds full idle - deno task sim-mirror --seed "$new_seed"
 step raft-search nightly idle - deno task sim --seed "$new_seed" --minutes 30
 step replication-search nightly idle - deno task sim replication --seed "$new_seed" --minutes 30
 step cluster-search nightly idle - deno task sim cluster --seed "$new_seed" --minutes 60

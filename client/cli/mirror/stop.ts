@@ -71,8 +71,8 @@ export const STOPS = {
   job: (offset: number) =>
     new MirrorStoppedError(
       "job",
-      `the source's record ${offset} is a job, and queues cannot be mirrored; copy a queue with ` +
-        "`felix backup`",
+      `the source's record ${offset} is a job or has a delay, and queues cannot be mirrored; ` +
+        "copy this stream with `felix backup`",
     ),
   otherKey: (offset: number) =>
     new MirrorStoppedError(
