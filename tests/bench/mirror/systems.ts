@@ -13,6 +13,7 @@ import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { Child } from "../child.ts";
 import { relayed } from "../distance/relayed.ts";
+import { keepInFlight, times } from "../load/in_flight.ts";
 import { makeStream, SUBJECT } from "../load/jetstream_load.ts";
 import { findProgram } from "../load/peer_servers.ts";
 import { makeCertificates } from "../session.ts";
@@ -39,6 +40,7 @@ export interface Mirror {
 type Start = (resources: AsyncDisposableStack, workload: Workload) => Promise<Mirror | null>;
 
 const BATCH_RECORDS = 128;
+const BATCHES_IN_FLIGHT = 8;
 const STREAM = "orders";
 
 export const SYSTEMS: Readonly<Record<string, Start>> = {
@@ -67,9 +69,9 @@ ca-file = "${broker.caFile}"
 
 async function fill(client: FelixClient, workload: Workload): Promise<void> {
   const batch = batchOf(workload);
-  for (let at = 0; at < workload.records / BATCH_RECORDS; at++) {
-    await client.stream(STREAM).publishBatch(batch, { key: `${at}` });
-  }
+  let key = 0;
+  const publish = () => client.stream(STREAM).publishBatch(batch, { key: `${key++}` });
+  await keepInFlight(BATCHES_IN_FLIGHT, times(workload.records / BATCH_RECORDS), publish);
 }
 
 async function startFelix(
