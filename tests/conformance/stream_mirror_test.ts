@@ -1,7 +1,8 @@
 // `felix mirror` between two brokers (spec/mirror.md): what is copied, and what the operator reads.
 // The rules under faults are tested beside the code, in client/cli/mirror/.
 
-import { encodeRecordBlock } from "@felix/wire";
+import { ConnectionError } from "@felix/client/errors";
+import { encodeRecordBlock, shardForKey } from "@felix/wire";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { Site } from "../support/stream_mirror.ts";
@@ -9,6 +10,10 @@ import { Site } from "../support/stream_mirror.ts";
 const ORDERS = { name: "orders" };
 const ONCE = "run orders --source prod --once";
 const QUIET = { code: 0, out: "", err: "" };
+
+function keyOfShard(shard: number): string {
+  return [..."abcdefgh"].find((key) => shardForKey(new TextEncoder().encode(key), 2) === shard)!;
+}
 
 Deno.test("a stream mirror copies, shows its groups, translates and is promoted", async () => {
   await using source = await Site.start(ORDERS);
@@ -164,5 +169,35 @@ Deno.test("`felix mirror` refuses what it cannot do, and says what to do", async
     const { code, err } = await site.mirror(line);
     assertStringIncludes(err, "is not a stream mirror");
     assertEquals(code, 5, line);
+  }
+});
+
+Deno.test("a stream that is in use does not become a stream mirror", async () => {
+  await using source = await Site.start({ ...ORDERS, shards: 2 });
+  await using target = await Site.start({ ...ORDERS, shards: 2 });
+  for (const [shard, site] of [source, target].entries()) {
+    await site.client.stream("orders").publish("own", { key: keyOfShard(shard) });
+  }
+  const { code, err } = await target.mirror(ONCE, source);
+  assertEquals(code, 1);
+  assertStringIncludes(err, "are not swapped");
+  assertEquals(await target.texts("orders", 0), []);
+  assertEquals((await target.mirror("show --json")).out.includes("orders"), false);
+});
+
+Deno.test("a relay of a promoted stream mirror ends although the source is gone", async () => {
+  await using source = await Site.start(ORDERS);
+  await using empty = await Site.start();
+  await using target = await Site.start(ORDERS);
+  await target.mirror(ONCE, source);
+  source.connect = () =>
+    Promise.reject(new ConnectionError("dial", { message: "gone", operation: "connect" }));
+  assertStringIncludes((await target.mirror(ONCE, source)).err, "gone");
+  assertStringIncludes((await target.mirror(ONCE, empty)).err, "check the name and --source");
+
+  await target.mirror("promote orders -y");
+  const ended = { ...QUIET, err: "orders: the mirror was promoted, so nothing more is copied\n" };
+  for (const site of [source, empty]) {
+    assertEquals(await target.mirror("run orders --source prod", site), ended);
   }
 });

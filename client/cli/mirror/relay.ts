@@ -4,10 +4,12 @@
 import { InvalidArgumentError, NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { Caveat, Clock, MirrorCluster, MirrorStream } from "./cluster.ts";
+import { originOf } from "./origin.ts";
 import { checkPlace } from "./search.ts";
 import { ShardCopy } from "./shard_copy.ts";
 import {
   isCurrent,
+  isPromoted,
   mergedGroups,
   NEW_SHARD,
   newState,
@@ -20,6 +22,7 @@ import { isDefinite, MirrorStoppedError, STOPS } from "./stop.ts";
 
 const START_RETRY_MS = 1000;
 
+export const PROMOTED = "the mirror was promoted, so nothing more is copied";
 const WARNINGS: Readonly<Record<Caveat, string>> = {
   commits: "the source has commits: their events are copied, but their state is not",
   leader_consistency: "the source is replicated with `leader` consistency, so a failover can " +
@@ -117,12 +120,16 @@ export class Relay {
    * @throws {MirrorStoppedError} every shard has ended, and one has stopped
    */
   async run(): Promise<void> {
-    const { signal, log } = this.#options;
+    const { target, targetStream, signal, log } = this.#options;
     let attempt = 0;
-    const started = await whenReachable(this.#options, () => this.#start(attempt++));
+    const started = await whenReachable(this.#options, async () => {
+      // The source of a promoted mirror may be gone.
+      return await isPromoted(target, targetStream) ? "promoted" : await this.#start(attempt++);
+    });
     if (started === null) return;
+    if (started === "promoted") return log(PROMOTED);
     const failures = started.isPromoted ? [] : await this.#copy(started.definition);
-    if (this.#saved?.isPromoted) return log("the mirror was promoted, so nothing more is copied");
+    if (this.#saved?.isPromoted) return log(PROMOTED);
     if (signal.aborted) return;
     if (this.#isReplaced) throw STOPS.targetRecreated();
     for (const [shard, { state }] of this.#copies.entries()) {
@@ -175,14 +182,22 @@ export class Relay {
     // The log id comes first, so that the ends of a later stream are never saved as current.
     const { logId } = await this.#target.shard(0).tail();
     const ends = Array.from({ length: definition.shards }, async (_, shard) => {
-      return (await this.#target.shard(shard).tail()).next;
+      const { next, record } = await this.#target.shard(shard).tail();
+      // Otherwise the empty shards of a stream that is in use would get copies.
+      if (record && originOf(record) === null) throw STOPS.targetInUse(this.#options.targetStream);
+      return next;
     });
     return newState(definition, logId, await Promise.all(ends));
   }
 
   async #define(attempt: number): Promise<Definition> {
     const { sourceStream: source, subjects, without, keyToken } = this.#options;
-    const from = await this.#source.routing();
+    const from = await this.#source.routing().catch((error) => {
+      if (!(error instanceof NotFoundError)) throw error;
+      const message = `the source's cluster has no stream ${source}, or hides it from this ` +
+        "credential; check the name and --source";
+      throw new NotFoundError({ message, operation: "mirror", retryable: error.retryable });
+    });
     // This fails for a source that has no log or may not be read, before the target is created.
     await checkPlace(this.#source.shard(attempt % from.shards), { next: 0, logId: "" });
     const to = await this.#target.routing().catch((error) => {

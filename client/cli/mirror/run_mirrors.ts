@@ -7,8 +7,9 @@ import { Call } from "../call.ts";
 import { FlagValues, usageError } from "../flags.ts";
 import { visible } from "../output/visible_text.ts";
 import { clusterOf } from "./client_cluster.ts";
-import { SYSTEM_CLOCK } from "./cluster.ts";
-import { Relay, type RelayOptions, type Surroundings, whenReachable } from "./relay.ts";
+import { type MirrorCluster, SYSTEM_CLOCK } from "./cluster.ts";
+import { PROMOTED, Relay, type RelayOptions, type Surroundings, whenReachable } from "./relay.ts";
+import { isPromoted } from "./state.ts";
 import { MirrorStoppedError } from "./stop.ts";
 import { metricsPage, showProgress, type Watched } from "./watch.ts";
 
@@ -41,11 +42,17 @@ export async function runMirrors(
     await using targetClient = await whenReachable(named("target", surroundings), () => {
       return call.connect();
     });
-    await using sourceClient = flags.has("source")
-      ? await whenReachable(named("source", surroundings), connectSource)
-      : null;
-    if (targetClient === null || stopped.signal.aborted) return;
+    if (targetClient === null) return;
     const target = clusterOf(targetClient);
+    await using sourceClient = flags.has("source")
+      ? await whenReachable(named("source", surroundings), () => {
+        return connectUnlessPromoted(target, [...streams.keys()], connectSource);
+      })
+      : null;
+    if (stopped.signal.aborted) return;
+    if (sourceClient === null && flags.has("source")) {
+      return streams.keys().forEach((name) => named(name, surroundings).log(PROMOTED));
+    }
     const source = sourceClient === null ? target : clusterOf(sourceClient);
     const running = [...streams].map(([targetStream, sourceStream]) => {
       const ends = { source, target, sourceStream, targetStream };
@@ -59,6 +66,21 @@ export async function runMirrors(
     if (failed !== undefined) throw failed.reason;
   } finally {
     forget?.();
+  }
+}
+
+/** A client of the source; `null` if that is gone and every mirror was promoted. */
+async function connectUnlessPromoted(
+  target: MirrorCluster,
+  names: readonly string[],
+  connect: () => Promise<FelixClient>,
+): Promise<FelixClient | null> {
+  try {
+    return await connect();
+  } catch (error) {
+    const asked = names.map((name) => isPromoted(target, name).catch(() => false));
+    if ((await Promise.all(asked)).every(Boolean)) return null;
+    throw error;
   }
 }
 

@@ -214,6 +214,12 @@ export async function findState(cluster: MirrorCluster, name: string): Promise<M
   return await isCurrent(cluster, name, state) ? state : null;
 }
 
+/** Whether the mirror whose target is `name` was promoted. Any other needs no shard to tell. */
+export async function isPromoted(cluster: MirrorCluster, name: string): Promise<boolean> {
+  const state = await readState(cluster.saved, name);
+  return state?.isPromoted === true && await findState(cluster, name) !== null;
+}
+
 /** The state of the mirror whose target is `name`. @throws {NotFoundError} */
 export async function requireState(cluster: MirrorCluster, name: string): Promise<MirrorState> {
   const state = await findState(cluster, name);

@@ -57,6 +57,12 @@ export const STOPS = {
       `the target's record ${offset} was not written by this mirror; promote the mirror, or copy ` +
         "into a new stream",
     ),
+  targetInUse: (name: string) =>
+    new MirrorStoppedError(
+      "target_written",
+      `the target ${name} has records of its own, so nothing was copied; check that --source and ` +
+        "the target's cluster are not swapped, or copy into a new stream with --as",
+    ),
   targetRecreated: () =>
     new MirrorStoppedError(
       "target_recreated",

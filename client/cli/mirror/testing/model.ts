@@ -28,6 +28,8 @@ interface Running {
   readonly isOnce: boolean;
   /** Whether it was given another cluster as its source. */
   readonly isMisdirected: boolean;
+  /** Whether there was no mirror when it started. */
+  readonly isFirst: boolean;
   readonly ended: AbortController;
   readonly stoppedShards: Set<number>;
 }
@@ -295,7 +297,9 @@ class Sequence {
     if (this.#relays.size >= 3) return null;
     const process = new Process(`relay ${this.#reasons.size}`, this.#network);
     const ended = new AbortController();
-    const relay = { process, isOnce, isMisdirected, ended, stoppedShards: new Set<number>() };
+    const isFirst = this.#saved() === null;
+    const stoppedShards = new Set<number>();
+    const relay = { process, isOnce, isMisdirected, isFirst, ended, stoppedShards };
     this.#network.trace(`${process.name} starts: ${JSON.stringify({ isOnce, isMisdirected })}`);
     this.#relays.add(relay);
     this.#reasons.set(process, this.#shards.map(() => new Set()));
@@ -404,9 +408,15 @@ class Sequence {
     throw new Violation(`false ${reason}`, `${process.name}, ${line}`);
   }
 
-  #checkFailure({ process, isOnce, stoppedShards }: Running, error: unknown): void {
+  #checkFailure({ process, isOnce, isFirst, stoppedShards }: Running, error: unknown): void {
     if (error instanceof MirrorStoppedError) {
-      if (stoppedShards.size > 0 || this.#isTrue(process, 0, error.stop.reason)) return;
+      if (stoppedShards.size > 0) return;
+      const { reason } = error.stop;
+      // One shard with a foreign record keeps a new mirror from starting in any shard.
+      const isInUse = reason === "target_written" && (isFirst || this.#saved() === null) &&
+        this.#shards.some((shard) => this.#isTrue(process, shard, reason));
+      if (isInUse) return this.#shards.forEach((shard) => stoppedShards.add(shard));
+      if (this.#isTrue(process, 0, reason)) return;
     } else if (!(error instanceof FelixError)) {
       throw error;
     } else if (isOnce) {
