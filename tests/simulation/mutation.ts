@@ -57,7 +57,7 @@ function argumentsOf(subject: Subject, profile: string | null, seed: number, cou
   if (profile === null) return ["test", ...flags, "--fail-fast", PLACES[subject].scenarios];
   if (subject === "mirror") {
     const model = "client/cli/mirror/testing/main.ts";
-    return ["run", ...flags, model, `--seed=${seed}`, `--seeds=${count}`];
+    return ["run", ...flags, model, "--fail-fast", `--seed=${seed}`, `--seeds=${count}`];
   }
   const selection = subject === "cluster" ? ["--fail-fast", "--scenario"] : ["--profile"];
   return ["run", ...flags, "--allow-env", "tests/simulation/main.ts", subject]

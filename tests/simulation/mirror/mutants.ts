@@ -25,7 +25,6 @@ export const MUTANTS: readonly Mutant[] = [
     to: "originIn(block && decodeRecordBlock(block).headers.at(-1), block ? Number(" +
       'fromUtf8(decodeRecordBlock(block).headers.at(-1).value).split(" ")[3]) : 0);',
     profile: "model",
-    seed: 15,
   },
   {
     name: "rule 4: a log id alone identifies the source",
@@ -33,7 +32,6 @@ export const MUTANTS: readonly Mutant[] = [
     from: "Number(found.timestamp_micros) === micros",
     to: "true",
     profile: "model",
-    seed: 18,
   },
   {
     name: "rule 6: records that another relay has copied are a gap",
@@ -41,7 +39,6 @@ export const MUTANTS: readonly Mutant[] = [
     from: "if (next !== from.target.next || logId !== from.target.logId) return null;",
     to: "",
     profile: "model",
-    seed: 90,
   },
   {
     name: "rule 6: records that another relay has left out are a gap",
@@ -49,6 +46,5 @@ export const MUTANTS: readonly Mutant[] = [
     from: "sourceNextOf(saved()) > from.source.next",
     to: "false",
     profile: "model",
-    seed: 58,
   },
 ];

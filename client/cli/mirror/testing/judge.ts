@@ -116,7 +116,9 @@ export class Judge {
     const copied = this.originalOf(newest);
     const reasons = [];
     if (newest !== undefined && copied === undefined) reasons.push("target_written");
-    const next = Math.max(position?.source.next ?? 0, (copied?.offset ?? -1) + 1);
+    // A position from before the newest copy says nothing of the records after that copy.
+    const hasNewest = position !== null && position.target.next > Number(newest?.offset ?? -1);
+    const next = Math.max(hasNewest ? position.source.next : 0, (copied?.offset ?? -1) + 1);
     if (source.oldest > next) reasons.push("gap");
     const hasRemoved = target.oldest > (position?.target.next ?? 0);
     if (newest === undefined && hasRemoved) reasons.push("position_lost");
