@@ -26,6 +26,8 @@ const NAMELESS = [
   "group show",
   "shard show",
 ];
+/** This command needs a broker, so `tests/conformance/stream_mirror_test.ts` tests its names. */
+const NEEDS_BROKER = "mirror show";
 
 /** An item with the fields of every resource that the control plane lists. */
 const THING = {
@@ -149,7 +151,8 @@ Deno.test("no listing lets a name forge a line or emit terminal controls", async
     return Response.json(ANSWER);
   });
   const url = `http://127.0.0.1:${server.addr.port}`;
-  const listings = COMMANDS.filter(({ name }) => LISTS.test(name) && !NAMELESS.includes(name));
+  const listings = COMMANDS.filter(({ name }) => LISTS.test(name) && !NAMELESS.includes(name))
+    .filter(({ name }) => name !== NEEDS_BROKER);
   assert(listings.length >= 22, "the table has its listings");
   for (const command of listings) {
     const text = await printed(command, url);

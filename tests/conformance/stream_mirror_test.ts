@@ -201,3 +201,23 @@ Deno.test("a relay of a promoted stream mirror ends although the source is gone"
     assertEquals(await target.mirror("run orders --source prod", site), ended);
   }
 });
+
+Deno.test("no saved name lets a stream mirror forge a line or emit terminal controls", async () => {
+  const hostile = "a\nforged\t1\x1b[2J\u202eb";
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  await source.client.stream("orders").publish("a");
+  await target.mirror(ONCE, source);
+  const saved = target.client.cache("felix-mirrors");
+  const state = JSON.parse(new TextDecoder().decode((await saved.get("orders"))!));
+  state.definition.source = hostile;
+  state.groups.kafkaGroups = [{ name: hostile, next: { 0: 0 } }];
+  state.shards[0].stopped = { reason: hostile, message: hostile };
+  await saved.put("orders", JSON.stringify(state));
+
+  for (const line of ["show", "show orders", "promote orders -y"]) {
+    const { out } = await target.mirror(line);
+    assertStringIncludes(out, "a\\nforged\\t1\\x1b[2J\\u202eb", line);
+    assertEquals(["\x1b", "\u202e", "\nforged"].filter((text) => out.includes(text)), [], line);
+  }
+});

@@ -3,8 +3,6 @@
 
 import { assertEquals } from "@std/assert";
 import { parse, stringify } from "yaml";
-import { NEW_SHARD, newState } from "../../client/cli/mirror/state.ts";
-import { metricsPage } from "../../client/cli/mirror/watch.ts";
 import {
   type ClusterFile,
   connectToCluster,
@@ -13,6 +11,7 @@ import {
 import { askAnywhere, commitAnywhere } from "../kafka/any_broker.ts";
 import { KafkaClient, keyedBatchOf } from "../kafka/client.ts";
 import { freePortRange } from "../support/free_ports.ts";
+import { pageOfRelay } from "../support/mirror_relay.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -63,15 +62,6 @@ async function pagesOfCluster(state: string, brokers: ClusterFile["brokers"]): P
     return (await Promise.all(planes)).find((page) => /^felix_meta_raft_is_leader 1$/m.test(page));
   }, { what: "a control plane that leads" });
   return (await Promise.all(brokers.map(({ metrics }) => read(metrics)))).join("") + leader;
-}
-
-/** The metrics page of a stream mirror's relay whose shard has stopped. */
-function pageOfRelay(): string {
-  const shards = { sourceShards: 1, shards: 1 };
-  const definition = { source: "orders", ...shards, subjects: [], without: [], keyToken: 0 };
-  const stopped = { ...NEW_SHARD, stopped: { reason: "gap", message: "" } };
-  const state = { ...newState(definition, "1"), shards: [stopped] };
-  return metricsPage(new Map([["orders", { state, copiedRecords: 0 }]]), 0, 0);
 }
 
 Deno.test("every alert has a summary and an action, and is evaluated per cluster", () => {

@@ -1,11 +1,14 @@
-// Runs and promotes a stream mirror within one cluster, through a client that the test has made.
+// Runs and promotes a stream mirror within one cluster, through a client that the test has made,
+// and renders a relay's metrics.
 
 import type { FelixClient } from "@felix/client";
 import { clusterOf } from "../../client/cli/mirror/client_cluster.ts";
 import { SYSTEM_CLOCK } from "../../client/cli/mirror/cluster.ts";
 import { promote } from "../../client/cli/mirror/promotion.ts";
 import { Relay, type RelayOptions } from "../../client/cli/mirror/relay.ts";
+import { NEW_SHARD, newState } from "../../client/cli/mirror/state.ts";
 import { MirrorStoppedError } from "../../client/cli/mirror/stop.ts";
+import { metricsPage } from "../../client/cli/mirror/watch.ts";
 
 export { STATE_CACHE } from "../../client/cli/mirror/client_cluster.ts";
 
@@ -40,4 +43,13 @@ export async function runRelay(client: FelixClient, settings: RelaySettings): Pr
 /** Promotes the mirror whose target is `name`. */
 export async function promoteMirror(client: FelixClient, name: string): Promise<void> {
   await promote(clusterOf(client), name);
+}
+
+/** The metrics page of a stream mirror's relay whose shard has stopped. */
+export function pageOfRelay(): string {
+  const shards = { sourceShards: 1, shards: 1 };
+  const definition = { source: "orders", ...shards, subjects: [], without: [], keyToken: 0 };
+  const stopped = { ...NEW_SHARD, stopped: { reason: "gap", message: "" } };
+  const state = { ...newState(definition, "1", [0]), shards: [stopped] };
+  return metricsPage(new Map([["orders", { state, copiedRecords: 0 }]]), 0, 0);
 }
