@@ -33,6 +33,7 @@ step bench-types full check - deno check --config tests/bench/bench.json tests/b
 
 step quick gate main - deno task test
 step conformance gate main python,bundles deno task test --slow "${over_quic[@]}"
+step sim-service gate main - deno task test "${found_faults[@]}"
 step conformance-rest full main python,bundles deno task test --slow tests/conformance \
   "${codec[@]/#/--ignore=}" "${over_quic[@]/#/--ignore=}"
 step plain full main - deno task test-plain
@@ -83,7 +84,6 @@ step upgrade full quiet python deno task test-upgrade
 step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 1 --jobs 1
-step sim-service gate idle - deno task test "${found_faults[@]}"
 step sim-backup gate idle - deno task sim-backup --seeds 20
 step sim-mirror gate idle - deno task sim-mirror --seeds 100
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
