@@ -10,13 +10,13 @@ import {
   InvalidArgumentError,
   TimeoutError,
   UnsupportedError,
-} from "../errors/classes.ts";
-import { connectTo, until } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
-import { on } from "../testing/scripts.ts";
-import { brief, inTurn, items, watch, watchBroker } from "../testing/watches.ts";
+} from "../../errors/classes.ts";
+import { connectTo, until } from "../../testing/fixture.ts";
+import { ScriptedBroker } from "../../../tests/scripted/scripted_broker.ts";
+import { on } from "../../testing/scripts.ts";
+import { brief, inTurn, items, watch, watchBroker } from "../../testing/watches.ts";
 import type { WatchOptions } from "./watch_types.ts";
-import { test } from "../../tests/scripted/virtual_time.ts";
+import { test } from "../../../tests/scripted/virtual_time.ts";
 
 test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () => {
   await using broker = await watchBroker(inTurn({

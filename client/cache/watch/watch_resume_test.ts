@@ -4,13 +4,18 @@
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import type { Message } from "@felix/wire";
-import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
-import type { EventSender } from "../../tests/scripted/broker_stream.ts";
-import { connectTo, until } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
-import { on } from "../testing/scripts.ts";
-import { inTurn, items, watch, watchBroker, type WatchTurn } from "../testing/watches.ts";
-import { test } from "../../tests/scripted/virtual_time.ts";
+import {
+  AuthError,
+  ClosedError,
+  CursorError,
+  SubscriptionLostError,
+} from "../../errors/classes.ts";
+import type { EventSender } from "../../../tests/scripted/broker_stream.ts";
+import { connectTo, until } from "../../testing/fixture.ts";
+import { ScriptedBroker } from "../../../tests/scripted/scripted_broker.ts";
+import { on } from "../../testing/scripts.ts";
+import { inTurn, items, watch, watchBroker, type WatchTurn } from "../../testing/watches.ts";
+import { test } from "../../../tests/scripted/virtual_time.ts";
 
 /** The start position of each request. */
 function starts(asked: readonly { from_offset?: bigint; retained: boolean }[]): unknown[] {
