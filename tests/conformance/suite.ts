@@ -75,6 +75,7 @@ import "./record_headers_test.ts";
 import "./rights_test.ts";
 import "./round_trips_test.ts";
 import "./send_memory_test.ts";
+import "./several_caches_test.ts";
 import "./shards_test.ts";
 import "./slow_subscriber_test.ts";
 import "./stream_memory_test.ts";

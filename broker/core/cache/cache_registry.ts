@@ -127,6 +127,7 @@ export class CacheRegistry {
   /** The memory that all in-memory caches share. */
   readonly memory: CacheMemory;
   readonly #caches = new Map<string, Cache>();
+  #revision = 0;
   /** Indexes, in registration order, of the cache and shard where the next sweep starts. */
   #sweepCache = 0;
   #sweepShard = 0;
@@ -134,6 +135,11 @@ export class CacheRegistry {
   /** `budgetBytes`: memory of all caches together. */
   constructor(options: { readonly budgetBytes: number }) {
     this.memory = new CacheMemory(options.budgetBytes);
+  }
+
+  /** A number that grows whenever a cache is added or removed. */
+  get revision(): number {
+    return this.#revision;
   }
 
   /**
@@ -157,6 +163,7 @@ export class CacheRegistry {
       for (let index = 0; index < shards; index++) cache.shards.push(new CacheStore(this.memory));
     }
     this.#caches.set(key, cache);
+    this.#revision++;
     return cache;
   }
 
@@ -166,6 +173,7 @@ export class CacheRegistry {
     const removed = this.#caches.get(key);
     if (removed === undefined) return undefined;
     this.#caches.delete(key);
+    this.#revision++;
     removed.active = false;
     for (const store of removed.shards) store.clear();
     return removed;

@@ -14,11 +14,18 @@ import type { ByteWriter } from "@felix/wire";
 import { RAW_PUT, RAW_PUT_HEAD_BYTES, rawValueOf } from "@felix/wire/internal";
 
 const encoder = new TextEncoder();
+/** The bytes of each request before its scope: the members that name the cache. */
+const HEADS: Readonly<Record<QuickOperation, Uint8Array>> = {
+  get: encoder.encode('{"type":"cache_get",'),
+  put: encoder.encode('{"type":"cache_put",'),
+  delete: encoder.encode('{"type":"cache_delete",'),
+};
+const VALUE_HEAD = encoder.encode('{"type":"cache_value",');
 const ID_MEMBER = encoder.encode(',"request_id":');
 const VERSION_MEMBER = encoder.encode(',"version":');
 const VALUE_MEMBER = encoder.encode(',"value":');
 const EMPTY_VALUE = encoder.encode(',"value":""');
-const TTL_NULL = encoder.encode(',"ttl_ms":null}');
+const TTL_MEMBER = encoder.encode(',"ttl_ms":');
 const RAW_END = encoder.encode(',"raw":true}');
 const OK_PREFIX = encoder.encode('{"type":"cache_ok","request_id":');
 const NULL = encoder.encode("null");
@@ -31,8 +38,12 @@ const MAX_KEY_BYTES = 256;
 const MAX_SCRATCH_BYTES = 64 * 1024;
 /** Maximum digits of a request id that is guaranteed to be below 2^64. */
 const MAX_ID_DIGITS = 19;
-/** Maximum digits of a request id that is guaranteed to be a safe integer. */
-const SAFE_ID_DIGITS = 15;
+/** Maximum digits of a number that is guaranteed to be a safe integer. */
+const SAFE_DIGITS = 15;
+/** The quotes of a scope's three members, unless a name contains one. */
+const SCOPE_QUOTES = 12;
+/** Only so many bytes of a scope are hashed, since a request may have none that ends. */
+const MAX_HASHED_BYTES = 1024;
 
 /** The operations that the fast path handles. */
 export type QuickOperation = "get" | "put" | "delete";
@@ -54,6 +65,8 @@ export class QuickRequest {
   acceptsRaw = false;
   /** The value of a put; valid until the next request. */
   value: Uint8Array | null = null;
+  /** The TTL of a put; `null` if its value never expires. */
+  ttlMs: number | null = null;
 
   /** A buffer for a value of `bytes` bytes. */
   room(bytes: number): Uint8Array {
@@ -65,32 +78,24 @@ export class QuickRequest {
 
 /** The fast-path parser and encoder for one client's requests to one cache. */
 export class QuickCache {
-  readonly #prefixes: Readonly<Record<QuickOperation, Uint8Array>>;
-  readonly #valuePrefix: Uint8Array;
+  /** What `scopeHashOf` returns for the requests to this cache. */
+  readonly scopeHash: number;
+  /** The bytes between the head of a request or response and its key. */
+  readonly #scope: Uint8Array;
 
-  /** Precomputes the request and response prefixes for this cache. */
+  /** Precomputes the bytes that name this cache. */
   constructor(tenant: string, namespace: string, cache: string) {
     const scope = `"tenant_id":${JSON.stringify(tenant)},"namespace":${JSON.stringify(namespace)}` +
       `,"cache":${JSON.stringify(cache)},"key":"`;
-    const piece = (type: string): Uint8Array => encoder.encode(`{"type":"${type}",${scope}`);
-    this.#prefixes = {
-      get: piece("cache_get"),
-      put: piece("cache_put"),
-      delete: piece("cache_delete"),
-    };
-    this.#valuePrefix = piece("cache_value");
+    this.#scope = encoder.encode(scope);
+    this.scopeHash = hashScope(this.#scope, 0);
   }
 
   /** Parses a request into `into`. Returns `false` if the request must go through the codec. */
   read(payload: Uint8Array, into: QuickRequest): boolean {
     if (payload[0] === RAW_PUT) return this.#readRawPut(payload, into);
-    // Byte 15 is the first letter of the operation, as in `{"type":"cache_get"`.
-    const letter = payload[15];
-    const operation = letter === 0x67 ? "get" : letter === 0x70 ? "put" : "delete";
-    const prefix = this.#prefixes[operation];
-    if (!matches(payload, 0, prefix)) return false;
-    into.operation = operation;
-    into.keyStart = prefix.length;
+    const operation = likelyOperation(payload, 0);
+    if (!this.#readPrefix(payload, 0, operation, into)) return false;
     if (!readKey(payload, into)) return false;
     if (operation === "put") return readPut(payload, into);
     if (!readId(payload, into.keyEnd + 1, into)) return false;
@@ -103,16 +108,27 @@ export class QuickCache {
   #readRawPut(payload: Uint8Array, into: QuickRequest): boolean {
     const value = rawValueOf(payload);
     if (value === null) return false;
-    const prefix = this.#prefixes.put;
-    const start = RAW_PUT_HEAD_BYTES + value.length;
-    into.operation = "put";
+    if (!this.#readPrefix(payload, RAW_PUT_HEAD_BYTES + value.length, "put", into)) return false;
     into.value = value;
-    into.keyStart = start + prefix.length;
-    if (!matches(payload, start, prefix) || !readKey(payload, into)) return false;
+    if (!readKey(payload, into)) return false;
     if (!matches(payload, into.keyEnd + 1, EMPTY_VALUE)) return false;
     if (!readId(payload, into.keyEnd + 1 + EMPTY_VALUE.length, into)) return false;
-    return into.idEnd + TTL_NULL.length === payload.length &&
-      matches(payload, into.idEnd, TTL_NULL);
+    return readTtl(payload, into) === into.idEnd;
+  }
+
+  /** Parses the JSON from `start` up to the key; `false` for another operation or cache. */
+  #readPrefix(
+    payload: Uint8Array,
+    start: number,
+    operation: QuickOperation,
+    into: QuickRequest,
+  ): boolean {
+    const head = HEADS[operation];
+    const scopeStart = start + head.length;
+    if (!matches(payload, scopeStart, this.#scope) || !matches(payload, start, head)) return false;
+    into.operation = operation;
+    into.keyStart = scopeStart + this.#scope.length;
+    return true;
   }
 
   requestId(payload: Uint8Array, { idStart, idEnd }: QuickRequest): bigint {
@@ -132,17 +148,18 @@ export class QuickCache {
     value: Uint8Array | null,
     version: number | null = null,
   ): void {
-    const mayBeRaw = request.acceptsRaw && request.idEnd - request.idStart <= SAFE_ID_DIGITS;
+    const mayBeRaw = request.acceptsRaw && request.idEnd - request.idStart <= SAFE_DIGITS;
     if (mayBeRaw && value !== null && version === null) {
       return answerRaw(out, payload, request, value);
     }
-    const prefix = this.#valuePrefix;
+    const scope = this.#scope;
     const { keyStart, keyEnd } = request;
     const valueBytes = value === null ? 4 : base64Length(value.length) + 2;
-    out.ensure(prefix.length + (keyEnd - keyStart) + valueBytes + 96);
+    out.ensure(VALUE_HEAD.length + scope.length + (keyEnd - keyStart) + valueBytes + 96);
     const start = beginFrame(out, 0);
     const { buffer } = out;
-    let at = copy(buffer, out.length, prefix, 0, prefix.length);
+    let at = copy(buffer, out.length, VALUE_HEAD, 0, VALUE_HEAD.length);
+    at = copy(buffer, at, scope, 0, scope.length);
     at = copy(buffer, at, payload, keyStart, keyEnd + 1);
     at = copy(buffer, at, VALUE_MEMBER, 0, VALUE_MEMBER.length);
     if (value === null) at = copy(buffer, at, NULL, 0, 4);
@@ -175,6 +192,37 @@ export class QuickCache {
   }
 }
 
+/**
+ * A hash of the bytes that name a request's cache; `null` unless the request is a get, put or
+ * delete. It only selects a `QuickCache`, whose `read` compares the bytes.
+ */
+export function scopeHashOf(payload: Uint8Array): number | null {
+  const value = payload[0] === RAW_PUT ? rawValueOf(payload) : null;
+  const start = value === null ? 0 : RAW_PUT_HEAD_BYTES + value.length;
+  const head = HEADS[likelyOperation(payload, start)];
+  return matches(payload, start, head) ? hashScope(payload, start + head.length) : null;
+}
+
+/** FNV-1a of the scope at `start`, cut to 30 bits, which a `Map` holds without an allocation. */
+function hashScope(bytes: Uint8Array, start: number): number {
+  const limit = Math.min(bytes.length, start + MAX_HASHED_BYTES);
+  let hash = 0x811c9dc5 | 0;
+  let quotes = 0;
+  for (let at = start; at < limit && quotes < SCOPE_QUOTES; at++) {
+    const byte = bytes[at]!;
+    if (byte === QUOTE) quotes++;
+    hash = Math.imul(hash ^ byte, 0x01000193);
+  }
+  return hash >>> 2;
+}
+
+/** The only operation that the JSON at `start` can be. */
+function likelyOperation(payload: Uint8Array, start: number): QuickOperation {
+  // Byte 15 is the first letter of the operation, as in `{"type":"cache_get"`.
+  const letter = payload[start + 15];
+  return letter === 0x67 ? "get" : letter === 0x70 ? "put" : "delete";
+}
+
 /** Appends a raw response: a zero byte (never the start of JSON), the request id and the value. */
 function answerRaw(
   out: ByteWriter,
@@ -182,11 +230,9 @@ function answerRaw(
   { idStart, idEnd }: QuickRequest,
   value: Uint8Array,
 ): void {
-  let id = 0;
-  for (let at = idStart; at < idEnd; at++) id = id * 10 + (payload[at]! - 0x30);
   const start = beginFrame(out, 0);
   out.u8(0);
-  out.u64n(id);
+  out.u64n(integerAt(payload, idStart, idEnd));
   out.bytes(value);
   endFrame(out, start);
 }
@@ -212,9 +258,10 @@ function readKey(payload: Uint8Array, into: QuickRequest): boolean {
 function readPut(payload: Uint8Array, into: QuickRequest): boolean {
   const start = into.keyEnd + 1 + VALUE_MEMBER.length + 1;
   const quoted = matches(payload, into.keyEnd + 1, VALUE_MEMBER) && payload[start - 1] === QUOTE;
-  if (!quoted || !payload.subarray(-TTL_NULL.length).every(isTtlNull)) return false;
+  if (!quoted) return false;
   // Scan from the end, to skip the long value.
-  let at = payload.length - TTL_NULL.length;
+  let at = readTtl(payload, into);
+  if (at === null) return false;
   into.idEnd = at;
   while (isDigit(payload[at - 1])) at--;
   into.idStart = at;
@@ -227,8 +274,24 @@ function readPut(payload: Uint8Array, into: QuickRequest): boolean {
   return decodeBase64Into(payload, start, end, into.value);
 }
 
-function isTtlNull(byte: number, index: number): boolean {
-  return byte === TTL_NULL[index];
+/**
+ * Parses the member `ttl_ms` that ends a put, and returns where it starts; `null` unless it is
+ * `null` or a safe integer.
+ */
+function readTtl(payload: Uint8Array, into: QuickRequest): number | null {
+  const end = payload.length - 1;
+  if (payload[end] !== CLOSE) return null;
+  let start = end;
+  if (matches(payload, end - NULL.length, NULL)) {
+    start -= NULL.length;
+    into.ttlMs = null;
+  } else {
+    while (isDigit(payload[start - 1])) start--;
+    if (!isInteger(payload, start, end, SAFE_DIGITS)) return null;
+    into.ttlMs = integerAt(payload, start, end);
+  }
+  const memberStart = start - TTL_MEMBER.length;
+  return matches(payload, memberStart, TTL_MEMBER) ? memberStart : null;
 }
 
 function readId(payload: Uint8Array, at: number, into: QuickRequest): boolean {
@@ -241,8 +304,20 @@ function readId(payload: Uint8Array, at: number, into: QuickRequest): boolean {
 }
 
 function isId(payload: Uint8Array, { idStart, idEnd }: QuickRequest): boolean {
-  const digits = idEnd - idStart;
-  return digits === 1 || (digits > 1 && digits <= MAX_ID_DIGITS && payload[idStart] !== 0x30);
+  return isInteger(payload, idStart, idEnd, MAX_ID_DIGITS);
+}
+
+/** Whether a range of digits is a JSON number of at most `maxDigits`. */
+function isInteger(payload: Uint8Array, start: number, end: number, maxDigits: number): boolean {
+  const digits = end - start;
+  return digits === 1 || (digits > 1 && digits <= maxDigits && payload[start] !== 0x30);
+}
+
+/** The value of a range of at most `SAFE_DIGITS` digits. */
+function integerAt(payload: Uint8Array, start: number, end: number): number {
+  let value = 0;
+  for (let at = start; at < end; at++) value = value * 10 + (payload[at]! - 0x30);
+  return value;
 }
 
 function isDigit(byte: number | undefined): boolean {

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { ByteWriter, decodeMessage, encodeMessage, WireError } from "@felix/wire";
 import type { CacheDeleteMessage, CacheGetMessage, CachePutMessage, Message } from "@felix/wire";
 import { decodeRawPut, encodeWithRawValue } from "@felix/wire/internal";
-import { QuickCache, QuickRequest } from "./cache_fast_path.ts";
+import { QuickCache, QuickRequest, scopeHashOf } from "./cache_fast_path.ts";
 
 const TENANT = "t1";
 const NAMESPACE = "default";
@@ -25,6 +25,10 @@ const key = fc.oneof(
 );
 const value = fc.uint8Array({ maxLength: 300 });
 const requestId = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
+const ttl = fc.option(
+  fc.oneof(fc.bigInt({ min: 0n, max: 600_000n }), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })),
+);
+const ttlOf = ({ ttlMs }: QuickRequest) => ttlMs === null ? null : BigInt(ttlMs);
 
 const request: fc.Arbitrary<CacheGetMessage | CachePutMessage | CacheDeleteMessage> = fc.oneof(
   fc.record({ key, request_id: requestId }).map((rest) => ({
@@ -37,7 +41,7 @@ const request: fc.Arbitrary<CacheGetMessage | CachePutMessage | CacheDeleteMessa
     ...scope,
     ...rest,
   })),
-  fc.record({ key, value, request_id: requestId, ttl_ms: fc.option(fc.constant(5n)) }).map(
+  fc.record({ key, value, request_id: requestId, ttl_ms: ttl }).map(
     (rest) => ({ type: "cache_put" as const, ...scope, ...rest }),
   ),
 );
@@ -58,7 +62,7 @@ Deno.test("the cache fast path parses and responds exactly like the general code
       const request_id = message.request_id!;
       if (message.type === "cache_put") {
         assertEquals([...into.value!], [...message.value]);
-        assertEquals(message.ttl_ms, null, "a time to live goes through the codec");
+        assertEquals(ttlOf(into), message.ttl_ms);
         quick.answerOk(out, payload, into);
         encodeMessage({ type: "cache_ok", request_id }, expected);
       } else {
@@ -112,6 +116,7 @@ Deno.test("the cache fast path declines a corrupt request or agrees with the gen
       ]);
       const digits = new TextDecoder().decode(damaged.subarray(into.idStart, into.idEnd));
       assertEquals(decoded.request_id, BigInt(digits));
+      if (decoded.type === "cache_put") assertEquals(ttlOf(into), decoded.ttl_ms);
     }),
     { numRuns: 5000 },
   );
@@ -129,9 +134,37 @@ Deno.test("the cache fast path leaves other caches and unusual requests to the f
     { ...get, key: "\u00e9" },
     { type: "cache_get", ...scope, key: "k" },
     { ...get, request_id: 2n ** 64n - 1n },
-    { type: "cache_put", ...scope, key: "k", value: new Uint8Array(1), request_id: 1n, ttl_ms: 1n },
+    { ...get, type: "cache_put", value: new Uint8Array(1), ttl_ms: 2n ** 53n + 1n },
+    { ...get, type: "cache_put", value: new Uint8Array(1), ttl_ms: 1n, follows: 1n },
   ];
   for (const other of others) assertEquals(quick.read(payloadOf(other), into), false);
+});
+
+Deno.test("the cache fast path reads the TTL of a raw put and of one in base64", () => {
+  const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
+  const into = new QuickRequest();
+  const put = { ...scope, key: "k", value: Uint8Array.of(1), request_id: 1n };
+  for (const encode of [encodeMessage, encodeWithRawValue]) {
+    for (const ttl_ms of [600_000n, null, 0n, 999_999_999_999_999n]) {
+      assert(quick.read(payloadOf({ type: "cache_put", ...put, ttl_ms }, encode), into));
+      assertEquals(ttlOf(into), ttl_ms);
+    }
+  }
+  const text = new TextDecoder().decode(payloadOf({ type: "cache_put", ...put, ttl_ms: null }));
+  for (const unusual of ["", "05", "-5", "1.5", "1e3", "5null", "null5", '"5"']) {
+    const payload = new TextEncoder().encode(text.replace("null", unusual));
+    assertEquals(quick.read(payload, into), false, unusual);
+  }
+});
+
+Deno.test("every get, put and delete has the scope hash of its cache", () => {
+  const name = fc.oneof(key, fc.constant('a"b'), fc.constant("long".repeat(300)));
+  fc.assert(fc.property(request, name, name, (message, namespace, cache) => {
+    const { scopeHash } = new QuickCache(TENANT, namespace, cache);
+    for (const encode of [encodeMessage, encodeWithRawValue]) {
+      assertEquals(scopeHashOf(payloadOf({ ...message, namespace, cache }, encode)), scopeHash);
+    }
+  }));
 });
 
 Deno.test("a raw put means what its JSON does, and a damaged one is never misread", () => {
@@ -150,7 +183,7 @@ Deno.test("a raw put means what its JSON does, and a damaged one is never misrea
         read++;
         const { key, value } = into;
         const request_id = quick.requestId(payload, into);
-        const put = { type: "cache_put", ...scope, key, value, request_id, ttl_ms: null };
+        const put = { type: "cache_put", ...scope, key, value, request_id, ttl_ms: ttlOf(into) };
         assertEquals<unknown>(decodeRawPut(payload), put);
       }
     }),

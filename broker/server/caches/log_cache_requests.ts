@@ -118,11 +118,6 @@ export class LogCacheRequests {
     return isReplicated && served.quorum.isStalled;
   }
 
-  /** Stores a value without a TTL, and responds with `cache_ok`. */
-  put(log: ServedCache, key: string, value: Uint8Array, requestId: bigint | undefined): void {
-    this.#put(log, key, value, null, requestId);
-  }
-
   /** Replaces the TTL of a value of about `bytes`. */
   touch(request: CacheTouchMessage, log: ServedCache, ttlMs: number | null, bytes: number): void {
     this.#notePut(bytes);
@@ -144,7 +139,7 @@ export class LogCacheRequests {
         return this.#get(log, request);
       case "cache_put": {
         const ttlMs = request.ttl_ms === null ? null : Number(request.ttl_ms);
-        return this.#put(log, request.key, request.value, ttlMs, request.request_id);
+        return this.put(log, request.key, request.value, ttlMs, request.request_id);
       }
       case "cache_delete": {
         this.#context.metrics.cache.deletes++;
@@ -187,7 +182,8 @@ export class LogCacheRequests {
     }
   }
 
-  #put(
+  /** Stores a value, and responds with `cache_ok`. A `ttlMs` of `null` never expires. */
+  put(
     log: ServedCache,
     key: string,
     value: Uint8Array,

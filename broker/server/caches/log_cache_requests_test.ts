@@ -34,7 +34,7 @@ for (const type of ["cache_get", "cache_delete"]) {
       const requests = new LogCacheRequests(context, CLIENT, outbox, answers, new KeyOrder());
       const entryOf = () => isStored ? { bytes: VALUE.length } : undefined;
       const log = { entryOf, get: never, getInOrder: never, put: never, delete: never } as never;
-      if (!isStored) requests.put(log, "k", VALUE, 1n);
+      if (!isStored) requests.put(log, "k", VALUE, null, 1n);
       assertEquals(fill(() => requests.serve(request, log, true, never)), 4);
     }
   });
