@@ -1,5 +1,5 @@
 // Felix in `bench everyday`, as a new installation of a checkout runs. As a program, it serves the
-// rows for another checkout: the argument is the number of servers, and the folder its root.
+// rows for another checkout: the argument is the setup, and the folder its root.
 
 import { connect, type FelixClient } from "@felix/client";
 import { pathToFileURL } from "node:url";
@@ -8,9 +8,11 @@ import { poll } from "../../support/poll.ts";
 import { Child } from "../child.ts";
 import { linesOf, sendLine } from "../worker.ts";
 import {
-  anyKey,
+  CACHE_NAMES,
+  cacheLoad,
   CONCURRENCY,
   DATA,
+  isCacheRow,
   jobLoad,
   nothing,
   queueNames,
@@ -18,7 +20,7 @@ import {
   ROWS,
   VALUE,
 } from "./rows.ts";
-import type { Load, Row, System } from "./rows.ts";
+import type { CacheCalls, Load, Row, Setup, System } from "./rows.ts";
 
 type Support =
   & typeof import("../../support/dev_client.ts")
@@ -36,15 +38,17 @@ const MODE: Record<string, string> = mode ? { FELIX_DURABLE_FSYNC_MODE: mode } :
  */
 export async function startFelix(
   resources: AsyncDisposableStack,
-  servers: number,
+  setup: Setup,
   root = new URL("../../../", import.meta.url),
 ): Promise<(name: string, transport: "tcp" | "quic") => Promise<System>> {
   const modules = SUPPORT.map((name) => import(`${root}tests/support/${name}.ts`));
   const support: Support = Object.assign({}, ...await Promise.all(modules));
-  if (servers === 1) {
-    const streams = [...new Set(ROWS.flatMap(queueNames))].map((name) => ({ name, durable: true }));
-    const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
-    const options = { durable: true, catalog, env: MODE };
+  if (setup !== "three") {
+    const durable = setup === "one";
+    const streams = [...new Set(ROWS.flatMap(queueNames))].map((name) => ({ name, durable }));
+    const caches = CACHE_NAMES.map((name) => ({ name }));
+    const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
+    const options = { durable, catalog, env: durable ? MODE : {} };
     const broker = resources.use(await support.DevBroker.start(options));
     return async (name, transport) => {
       const client = resources.use(await support.connectTo(broker, { transport }));
@@ -63,12 +67,12 @@ export async function startFelix(
 /** Starts the client and the servers of the checkout in the folder `root`. */
 export async function startOtherFelix(
   resources: AsyncDisposableStack,
-  servers: number,
+  setup: Setup,
   name: string,
   root: string,
 ): Promise<System> {
   const flags = ["--quiet", "--no-check", "--unstable-net", "-A", "--config=deno.json"];
-  const args = ["run", ...flags, import.meta.filename!, `${servers}`];
+  const args = ["run", ...flags, import.meta.filename!, setup];
   const child = resources.use(new Child({ command: Deno.execPath(), args, cwd: root }));
   await child.answer();
   // The servers may need longer to stop than the child is given.
@@ -84,16 +88,10 @@ export async function startOtherFelix(
 }
 
 async function prepare(client: FelixClient, create: boolean, row: Row): Promise<Load> {
-  const cache = client.cache("sessions", { create });
+  if (isCacheRow(row)) return await cacheLoad(row, (name) => cacheCalls(client, create, name));
   if (row.kind === "lock") {
+    const cache = client.cache("sessions", { create });
     return { call: (at) => cache.withLock(`lock-${at}`, () => {}), [Symbol.asyncDispose]: nothing };
-  }
-  if (row.kind === "put") {
-    return { call: () => cache.put(anyKey(), VALUE), [Symbol.asyncDispose]: nothing };
-  }
-  if (row.kind === "get") {
-    await cache.put("key", VALUE);
-    return { call: () => cache.get("key"), [Symbol.asyncDispose]: nothing };
   }
   const queues = queueNames(row).map((name) => client.queue(name, { create }));
   for (const queue of queues) await queue.counts();
@@ -101,6 +99,14 @@ async function prepare(client: FelixClient, create: boolean, row: Row): Promise<
     const worker = queues[at]!.work(handler, { concurrency: CONCURRENCY / row.queues });
     return () => worker.stop();
   });
+}
+
+function cacheCalls(client: FelixClient, create: boolean, name: string): CacheCalls {
+  const cache = client.cache(name, { create });
+  return {
+    get: (key) => cache.get(key),
+    put: (key, ttlMs) => cache.put(key, VALUE, ttlMs === undefined ? undefined : { ttlMs }),
+  };
 }
 
 async function promisesOf(machines: Machines): Promise<number> {
@@ -117,7 +123,7 @@ async function promisesOf(machines: Machines): Promise<number> {
 
 if (import.meta.main) {
   await using resources = new AsyncDisposableStack();
-  const over = await startFelix(resources, +Deno.args[0]!, pathToFileURL(`${Deno.cwd()}/`));
+  const over = await startFelix(resources, Deno.args[0] as Setup, pathToFileURL(`${Deno.cwd()}/`));
   const [, prepare] = await over("Felix", "tcp");
   let [load, callers] = [null as Load | null, 0];
   sendLine({});

@@ -1,9 +1,9 @@
 // `deno task bench everyday [ROW...] [--beside CHECKOUT] [--smoke]`: callers that await each call,
 // on a new installation's settings, with TLS and fsync; "Felix" uses TCP, "QUIC" the same servers.
-// Every row has one Redis with fsync and without TLS. One broker is also compared with Redis with
-// TLS, and three servers with Valkey and JetStream on three. "Bare" does the same writes and fsyncs
-// with `node:tls` alone, one file a queue. `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
-// "Control" is this checkout again, so its distance from 1.00 is the noise of a row.
+// Beside them run Redis, and for three servers Valkey and JetStream on three. `memory` rows have no
+// storage. "Bare" does the same writes and fsyncs with `node:tls` alone, one file a queue.
+// `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers. "Control" is this checkout again, so its
+// distance from 1.00 is the noise of a row.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { Kvm } from "@nats-io/kv";
@@ -17,8 +17,8 @@ import { median } from "../statistics.ts";
 import { startBareServers } from "./bare_client.ts";
 import { startFelix, startOtherFelix } from "./felix.ts";
 import { oneRedis, replicatedValkey, volatileRedis } from "./redis.ts";
-import { DATA, jobLoad, nothing, queueNames, rateOf, ROWS, VALUE } from "./rows.ts";
-import type { Load, Row, System } from "./rows.ts";
+import { DATA, jobLoad, nothing, queueNames, rateOf, ROWS, SETUPS, VALUE } from "./rows.ts";
+import type { Load, Row, Setup, System } from "./rows.ts";
 
 const ROOT = `${import.meta.dirname}/../../..`;
 
@@ -68,6 +68,20 @@ async function bare(resources: AsyncDisposableStack, servers: number): Promise<S
   }];
 }
 
+/** Starts the systems that Felix is compared with. */
+async function startPeers(resources: AsyncDisposableStack, setup: Setup): Promise<System[]> {
+  if (setup === "memory") {
+    return [...await volatileRedis(resources, false), ...await volatileRedis(resources, true)];
+  }
+  return [
+    ...await oneRedis(resources, false),
+    ...setup === "one"
+      ? [...await oneRedis(resources, true), ...await volatileRedis(resources, false)]
+      : [...await replicatedValkey(resources), ...await nats(resources)],
+    await bare(resources, setup === "one" ? 1 : 3),
+  ];
+}
+
 /** Prints the promises that the brokers create for each call, background work included. */
 async function countPromises(row: Row, [, prepare, promises]: System, ms: number): Promise<void> {
   await using load = (await prepare(row))!;
@@ -75,7 +89,7 @@ async function countPromises(row: Row, [, prepare, promises]: System, ms: number
   const before = await promises!();
   await rateOf({ ...load, call: (caller) => (calls++, load.call(caller)) }, row.callers, ms);
   const each = (await promises!() - before) / calls;
-  print(`${row.name.padEnd(18)}${each.toFixed(1)} promises for each call, in all brokers`);
+  print(`${row.name.padEnd(20)}${each.toFixed(1)} promises for each call, in all brokers`);
 }
 
 /** Runs the systems in turn in each round, and prints the median of the per-round ratios. */
@@ -89,7 +103,7 @@ async function measure(row: Row, systems: readonly System[], rounds: number, rou
     names.push(name);
   }
   // The warm-up takes turns too. Three brokers on few cores need this long for JIT compilation.
-  for (let left = 3 * row.servers; left > 0; left--) {
+  for (let left = row.setup === "three" ? 9 : 3; left > 0; left--) {
     for (const [at, load] of loads.entries()) {
       const isFelix = ["Felix", "QUIC", "Control", "Beside"].includes(names[at]!);
       if (isFelix || left === 1) await rateOf(load, row.callers, roundMs);
@@ -104,9 +118,9 @@ async function measure(row: Row, systems: readonly System[], rounds: number, rou
   const cells = rates.map((own, at) => {
     const ratio = median(own.map((rate, round) => rates[0]![round]! / rate))!.toFixed(2);
     const text = `${names[at]} ${Math.round(median(own)!).toLocaleString("en")}/s`;
-    return (at === 0 ? text : `${text} (${ratio})`).padEnd(30);
+    return (at === 0 ? text : `${text} (${ratio})`).padEnd(32);
   });
-  print(row.name.padEnd(18) + cells.join("").trimEnd());
+  print(row.name.padEnd(20) + cells.join("").trimEnd());
 }
 
 const { rows, trials, smoke, values } = readCommandLine(Deno.args, {
@@ -117,25 +131,21 @@ const { rows, trials, smoke, values } = readCommandLine(Deno.args, {
   options: { beside: { type: "string" } },
 });
 const beside = values["beside"] as string | undefined;
-print("A row is SERVERS-KIND-CALLERSxQUEUES. In parentheses: Felix divided by that system.");
-for (const servers of [1, 3]) {
-  const own = rows.filter((row) => row.servers === servers);
+print("A row is SETUP-KIND-CALLERSxQUEUES. In parentheses: Felix divided by that system.");
+for (const setup of SETUPS) {
+  const own = rows.filter((row) => row.setup === setup);
   if (own.length === 0) continue;
   await using resources = new AsyncDisposableStack();
-  const over = await startFelix(resources, servers);
+  const over = await startFelix(resources, setup);
   const [ours, [, overQuic]] = [await over("Felix", "tcp"), await over("QUIC", "quic")];
   // The two clients share the queues, so their workers would take each other's jobs.
   const quic: System = ["QUIC", async (row) => row.kind === "work" ? null : await overQuic(row)];
   const systems = [
     ours,
     quic,
-    await startOtherFelix(resources, servers, "Control", ROOT),
-    ...beside === undefined ? [] : [await startOtherFelix(resources, servers, "Beside", beside)],
-    ...await oneRedis(resources, false),
-    ...servers === 1
-      ? [...await oneRedis(resources, true), ...await volatileRedis(resources)]
-      : [...await replicatedValkey(resources), ...await nats(resources)],
-    await bare(resources, servers),
+    await startOtherFelix(resources, setup, "Control", ROOT),
+    ...beside === undefined ? [] : [await startOtherFelix(resources, setup, "Beside", beside)],
+    ...await startPeers(resources, setup),
   ];
   for (const row of own) await measure(row, systems, trials, smoke ? 100 : 1000);
   // Count last, because counting slows the brokers down until they exit.

@@ -7,8 +7,17 @@ import { provideCertificates } from "../../support/certificates.ts";
 import { poll } from "../../support/poll.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { startRedis } from "../load/peer_servers.ts";
-import { anyKey, CONCURRENCY, DATA, jobLoad, nothing, queueNames, VALUE } from "./rows.ts";
-import type { Load, Row, System } from "./rows.ts";
+import {
+  cacheLoad,
+  CONCURRENCY,
+  DATA,
+  isCacheRow,
+  jobLoad,
+  nothing,
+  queueNames,
+  VALUE,
+} from "./rows.ts";
+import type { CacheCalls, Row, System } from "./rows.ts";
 
 async function start(resources: AsyncDisposableStack, program: string, hasTls: boolean) {
   const { path } = resources.use(await temporaryFolder("felix-bench-"));
@@ -46,29 +55,37 @@ export async function oneRedis(
       const call = async (at: number) => await (await locks.lock(`lock-${at}`, 15_000)).unlock();
       return { call, [Symbol.asyncDispose]: nothing };
     }
-    if (row.kind === "put") return putsOn(connection);
-    if (row.kind === "get") {
-      await connection.set("key", VALUE);
-      return { call: () => connection.get("key"), [Symbol.asyncDispose]: nothing };
-    }
+    if (isCacheRow(row)) return await cacheLoad(row, (name) => cacheCalls(connection, name));
     const queues = queueNames(row).map((name) => new Queue(name, { connection }));
     return jobLoad(row, (at) => queues[at]!.add("job", DATA), workerOn(connection, row));
   }]];
 }
 
-/** One Redis as it is usually run for a cache: without TLS, and without a file. */
-export async function volatileRedis(resources: AsyncDisposableStack): Promise<System[]> {
-  const server = await start(resources, "redis-server", false);
+/** One Redis as it is usually run for a cache: without a file. */
+export async function volatileRedis(
+  resources: AsyncDisposableStack,
+  hasTls: boolean,
+): Promise<System[]> {
+  const server = await start(resources, "redis-server", hasTls);
   if (server === null) return [];
-  await server.connection.config("SET", "appendonly", "no");
-  return [[
-    "No fsync",
-    ({ kind }) => Promise.resolve(kind === "put" ? putsOn(server.connection) : null),
-  ]];
+  const { connection } = server;
+  await connection.config("SET", "appendonly", "no");
+  return [[hasTls ? "No fsync, TLS" : "No fsync", async (row) => {
+    // Gets alone are as fast on the Redis that has a file.
+    if (!isCacheRow(row) || row.kind === "get") return null;
+    return await cacheLoad(row, (name) => cacheCalls(connection, name));
+  }]];
 }
 
-function putsOn(connection: Redis): Load {
-  return { call: () => connection.set(anyKey(), VALUE), [Symbol.asyncDispose]: nothing };
+/** In Redis, a cache is a prefix of its keys. */
+function cacheCalls(connection: Redis, name: string): CacheCalls {
+  return {
+    get: (key) => connection.get(`${name}:${key}`),
+    put(key, ttlMs) {
+      if (ttlMs === undefined) return connection.set(`${name}:${key}`, VALUE);
+      return connection.set(`${name}:${key}`, VALUE, "PX", ttlMs);
+    },
+  };
 }
 
 /**

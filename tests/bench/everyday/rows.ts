@@ -2,11 +2,21 @@
 
 import { poll } from "../../support/poll.ts";
 
+/** The servers of a row: one broker without storage, one with storage, or three servers. */
+export const SETUPS = ["memory", "one", "three"] as const;
+export type Setup = typeof SETUPS[number];
+
+/**
+ * The operations on caches. `getthree` reads three caches at random, `putttl` sets a TTL, and `app`
+ * mixes the two: nine gets to one put.
+ */
+const CACHE_KINDS = ["get", "put", "getthree", "putttl", "app"] as const;
+
 export interface Row {
   readonly name: string;
-  readonly servers: 1 | 3;
+  readonly setup: Setup;
   /** The operation measured. With `work`, workers also drain the queues, and handled jobs count. */
-  readonly kind: "add" | "work" | "get" | "put" | "lock";
+  readonly kind: "add" | "work" | "lock" | typeof CACHE_KINDS[number];
   readonly callers: number;
   readonly queues: number;
 }
@@ -29,36 +39,78 @@ export type System = readonly [
 ];
 
 export const ROWS: readonly Row[] = ([
-  [1, "add", 1, 1],
-  [1, "add", 64, 1],
-  [1, "add", 64, 16],
-  [1, "add", 64, 64],
-  [1, "work", 64, 16],
-  [1, "get", 1, 0],
-  [1, "get", 32, 0],
-  [1, "put", 1, 0],
-  [1, "put", 32, 0],
-  [1, "lock", 32, 0],
-  [3, "add", 64, 1],
-  [3, "add", 64, 16],
-  [3, "add", 64, 64],
-  [3, "work", 64, 1],
-  [3, "work", 64, 16],
-  [3, "get", 1, 0],
-  [3, "get", 32, 0],
-] as const).map(([servers, kind, callers, queues]) => {
-  const name = `${servers === 1 ? "one" : "three"}-${kind}-${callers}${queues ? `x${queues}` : ""}`;
-  return { name, servers, kind, callers, queues };
+  ["memory", "getthree", 32, 0],
+  ["memory", "putttl", 32, 0],
+  ["one", "add", 1, 1],
+  ["one", "add", 64, 1],
+  ["one", "add", 64, 16],
+  ["one", "add", 64, 64],
+  ["one", "work", 64, 16],
+  ["one", "get", 1, 0],
+  ["one", "get", 32, 0],
+  ["one", "put", 1, 0],
+  ["one", "put", 32, 0],
+  ["one", "app", 32, 0],
+  ["one", "lock", 32, 0],
+  ["three", "add", 64, 1],
+  ["three", "add", 64, 16],
+  ["three", "add", 64, 64],
+  ["three", "work", 64, 1],
+  ["three", "work", 64, 16],
+  ["three", "get", 1, 0],
+  ["three", "get", 32, 0],
+] as const).map(([setup, kind, callers, queues]) => {
+  const name = `${setup}-${kind}-${callers}${queues ? `x${queues}` : ""}`;
+  return { name, setup, kind, callers, queues };
 });
 
 export const DATA = { text: "x".repeat(230) };
 export const VALUE = "x".repeat(256);
-export const anyKey = () => `key-${Math.floor(Math.random() * 10_000)}`;
+const anyKey = () => `key-${Math.floor(Math.random() * 10_000)}`;
+/** The caches of the rows that use several. */
+export const CACHE_NAMES = ["c0", "c1", "c2"];
+/** The keys that those rows read in each cache. */
+const READ_KEYS = Array.from({ length: 199 }, (_, at) => `session:${at}`);
+const TTL_MS = 600_000;
 export const CONCURRENCY = 64;
 export const nothing = () => Promise.resolve();
 /** Names a workload's queues after its kind, so that workers get no backlog left by `add` runs. */
 export const queueNames = ({ kind, queues }: Row) =>
   Array.from({ length: queues }, (_, at) => `${kind}${at}`);
+
+/** One cache of a system. Its puts store `VALUE`. */
+export interface CacheCalls {
+  get(key: string): Promise<unknown>;
+  put(key: string, ttlMs?: number): Promise<unknown>;
+}
+
+export function isCacheRow({ kind }: Row): boolean {
+  return CACHE_KINDS.some((each) => each === kind);
+}
+
+/** Builds the workload of a cache row, and stores the values that it reads. */
+export async function cacheLoad({ kind }: Row, open: (name: string) => CacheCalls): Promise<Load> {
+  const loadOf = (call: Load["call"]): Load => ({ call, [Symbol.asyncDispose]: nothing });
+  if (kind === "getthree" || kind === "app") {
+    const caches = CACHE_NAMES.map(open);
+    for (const cache of caches) await Promise.all(READ_KEYS.map((key) => cache.put(key)));
+    const putShare = kind === "app" ? 0.1 : 0;
+    return loadOf(() => {
+      const cache = anyOf(caches);
+      const key = anyOf(READ_KEYS);
+      return Math.random() < putShare ? cache.put(key, TTL_MS) : cache.get(key);
+    });
+  }
+  const cache = open("sessions");
+  if (kind === "put") return loadOf(() => cache.put(anyKey()));
+  if (kind === "putttl") return loadOf(() => cache.put(anyKey(), TTL_MS));
+  await cache.put("key");
+  return loadOf(() => cache.get("key"));
+}
+
+function anyOf<Item>(items: readonly Item[]): Item {
+  return items[Math.floor(Math.random() * items.length)]!;
+}
 
 /**
  * Builds a workload that adds jobs and counts those not handled yet. `work` starts a worker and
