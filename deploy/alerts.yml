@@ -141,6 +141,15 @@ groups:
             {{ $labels.instance }}: A replaced log was moved to `set-aside/`.
           description: >-
             See logs that were set aside (docs/operations.md#logs-that-were-set-aside).
+      - alert: FelixErasureOverdue
+        expr: felix_storage_erase_overdue_seconds > 0
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: Removed data is still on the disk after its deadline.
+          description: >-
+            The broker's log names the shard. See a missed deadline
+            (docs/removing-data.md#a-missed-deadline).
       - alert: FelixLogFailed
         expr: felix_storage_failed_logs > 0
         labels: { severity: critical }

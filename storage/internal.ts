@@ -9,3 +9,4 @@ export { decodeChange } from "./projections/cache/cache_change.ts";
 export { EvictionClock } from "./projections/cache/eviction_clock.ts";
 export { EntryTooLargeError } from "./projections/cache/evictor.ts";
 export { isUnreadable, newerRelease } from "./storage_error.ts";
+export { DEADLINE_SHARES } from "./log/erasure.ts";

@@ -86,7 +86,7 @@ export {
 } from "./storage_error.ts";
 export type { FormatKind, StorageCode } from "./storage_error.ts";
 export { LogStore } from "./store.ts";
-export type { LogKind, StoreOptions, UnopenedLog } from "./store.ts";
+export type { LateErasure, LogKind, StoreOptions, UnopenedLog } from "./store.ts";
 export type { ShardLayout, StoredLayout } from "./stored_layout.ts";
 export type { ReplicaInventory } from "./replica_inventory.ts";
 export type { ScrubLimits } from "./scrubber.ts";

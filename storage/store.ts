@@ -75,6 +75,13 @@ export interface UnopenedLog {
   readonly error: StorageError;
 }
 
+/** A log that still holds removed records after their deadline. */
+export interface LateErasure {
+  readonly label: string;
+  /** The time since the deadline. */
+  readonly overdueMs: number;
+}
+
 interface Slot {
   readonly key: ShardKey;
   readonly opening: Promise<SegmentLog>;
@@ -102,6 +109,8 @@ export class LogStore {
     | null = null;
   /** Called after each pass of retention. */
   onRetained: (() => void) | null = null;
+  /** The log whose erasure was latest at the last `measureErasure`; `null` if none was late. */
+  lateErasure: LateErasure | null = null;
   /** Detects lost data in replicated logs. */
   readonly replicas: ReplicaInventory;
   /** Tracks the volume's free space. The store's owner must call `measure` regularly. */
@@ -117,6 +126,8 @@ export class LogStore {
   readonly #slots = new Map<string, Slot>();
   /** Directories of logs that are damaged and do not open. */
   readonly #damaged = new Set<string>();
+  /** By directory, the `Erasure.obsoleteBelow` of closed logs that had yet to erase below it. */
+  readonly #obsoleteBelow = new Map<string, number>();
   readonly #mayUseReserve: (key: ShardKey) => boolean;
   #incomingLogs = 0;
   #closed = false;
@@ -315,7 +326,10 @@ export class LogStore {
     await this.#environment.sharedFsync?.release(directory);
     await finishRemoval(this.#environment.disk, directory);
     const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
-    return await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
+    const log = await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
+    if (log.erasure !== null) log.erasure.obsoleteBelow = this.#obsoleteBelow.get(directory) ?? 0;
+    this.#obsoleteBelow.delete(directory);
+    return log;
   }
 
   /** Starts restoring a log from a backup, in a staging directory. */
@@ -326,6 +340,7 @@ export class LogStore {
     retention: RetentionPolicy,
   ): Promise<IncomingLog> {
     await this.#deferred.check(this.directoryOf(kind, key));
+    this.#obsoleteBelow.delete(this.directoryOf(kind, key));
     const name = `${kind}.${shardDirectoryName(key)}.${this.#incomingLogs++}`;
     const directory = `${this.#root}/${INCOMING}/${name}`;
     const label = `${kind}/${shardLabel(key)}`;
@@ -376,6 +391,9 @@ export class LogStore {
       await log.close();
     } finally {
       this.#slots.delete(directory);
+      // A leader does not notice that its follower reopens a log, so it will not repeat its base.
+      const obsoleteBelow = log.erasure?.obsoleteBelow ?? 0;
+      if (obsoleteBelow > log.base) this.#obsoleteBelow.set(directory, obsoleteBelow);
     }
   }
 
@@ -400,6 +418,7 @@ export class LogStore {
     await this.#environment.sharedFsync?.release(directory, true);
     this.#environment.plans!.delete(directory);
     this.#damaged.delete(directory);
+    this.#obsoleteBelow.delete(directory);
     return directory;
   }
 
@@ -432,10 +451,22 @@ export class LogStore {
 
   /**
    * Starts the compactions that no write has started: those that failed, and those that are due
-   * because the disk is low. Call it every second.
+   * because the disk is low or because of the erasure deadline. Call it every second.
    */
   retryCompactions(): void {
     for (const { log } of this.#slots.values()) log?.retryCompaction?.();
+  }
+
+  /** Updates `lateErasure` from the open logs. Call it every second, with a monotonic time. */
+  measureErasure(nowMs: number): void {
+    this.lateErasure = null;
+    let maxMs = 0;
+    for (const log of this.logs) {
+      const overdueMs = log.measureErasure(nowMs);
+      if (overdueMs <= maxMs) continue;
+      maxMs = overdueMs;
+      this.lateErasure = { label: log.label, overdueMs };
+    }
   }
 
   /**

@@ -1,7 +1,7 @@
 // How the logs of a cache shard behave while this broker becomes its leader.
 
 import { assertEquals } from "@std/assert";
-import { localCommitter, Throttle, ValueMemory } from "@felix/storage";
+import { localCommitter, LogStore, SimulatedDisk, Throttle, ValueMemory } from "@felix/storage";
 import { simulatedStore } from "../../tests/support/simulated_store.ts";
 import { CacheShardLogs } from "./cache_shard_logs.ts";
 
@@ -55,4 +55,25 @@ Deno.test("a shard returns its key memory when its logs are replaced or it is le
   await shard.take();
   await Promise.all([shard.counters(), shard.leave(true)]);
   assertEquals(keys.usedBytes, 0);
+});
+
+Deno.test("with an erasure deadline, a shard opens its counters without a request", async () => {
+  const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
+  const pace = new Throttle(0, () => 0, () => Promise.resolve());
+  const logs = { values: new ValueMemory(0), nowMs: () => 0, pace, onCompactionFailed() {} };
+  const isOpened = async (settings: { eraseWithinMicros?: number }): Promise<boolean> => {
+    const disk = new SimulatedDisk();
+    const store = await LogStore.open({
+      disk,
+      root: "/d",
+      settings,
+      nowMicros: () => 1,
+      owner: "",
+    });
+    await store.openLog("counters", key);
+    await store.closeLog("counters", key);
+    await new CacheShardLogs({ store, logs, isReplicated: () => false }, key).take();
+    return store.find("counters", key) !== null;
+  };
+  assertEquals([await isOpened({}), await isOpened({ eraseWithinMicros: 1 })], [false, true]);
 });

@@ -55,6 +55,8 @@ export function guardJobs(options: JobRetentionOptions): void {
   };
 
   store.guardOf = (key, log, { maxBytes = Infinity } = {}) => async (until, hasHeaders) => {
+    // A journal or a cache can have the key of a stream, but its offsets are its own.
+    if (store.find("streams", key) !== log) return until;
     await moveBlockingJobs(key, until, maxBytes);
     const journal = store.find("groups", key);
     if (journal === null && store.has("groups", key)) return 0;

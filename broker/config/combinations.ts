@@ -72,6 +72,12 @@ export function combinationWarnings(settings: ResolvedSettings): string[] {
     if (!hasBoth || !settings.isSet(name)) continue;
     warnings.push(`${name} applies to TCP clients only: the native QUIC engine has fixed windows`);
   }
+  const erasure = "FELIX_DURABLE_ERASE_WITHIN_SECONDS";
+  if ((settings.number(erasure) ?? Infinity) < 60) {
+    warnings.push(
+      `${erasure} is under 60: erasure has fixed delays of some seconds, and may be late`,
+    );
+  }
   const isAlone = settings.textOrNull("FELIX_NODE_ID") === null;
   if (isAlone && settings.textOrNull("FELIX_CATALOG_FILE") === null) {
     warnings.push(

@@ -3,7 +3,7 @@
 
 import type { LogStore } from "@felix/storage";
 import { counter, gauge, processGauge } from "@felix/service";
-import type { Family } from "@felix/service";
+import type { Aggregator, Family } from "@felix/service";
 
 export function storageFamilies(store: LogStore): Family[] {
   const { counters } = store;
@@ -55,6 +55,7 @@ export function storageFamilies(store: LogStore): Family[] {
     counter("felix_storage_read_bytes_total", "Payload bytes read back", () => counters.readBytes),
     ...upkeepFamilies(store),
     ...spaceFamilies(store),
+    erasureFamily(store),
     gauge("felix_storage_logs", "Logs that are open", () => store.logs.length),
     gauge(
       "felix_storage_failed_logs",
@@ -83,6 +84,16 @@ export function storageFamilies(store: LogStore): Family[] {
       sum((log) => log.tail - log.durable),
     ),
   ];
+}
+
+function erasureFamily(store: LogStore): Family {
+  const { name, get } = gauge(
+    "felix_storage_erase_overdue_seconds",
+    "Time since removed data that is still on the disk should have been erased",
+    () => (store.lateErasure?.overdueMs ?? 0) / 1000,
+  );
+  // The library that merges the workers' pages knows "max". Our exported type cannot gain it.
+  return { name, get: () => ({ ...get(), aggregator: "max" as Aggregator }) };
 }
 
 /** Disk space gauges; omitted if space cannot be measured, so that the disk does not look full. */

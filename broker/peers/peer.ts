@@ -19,6 +19,8 @@ const DRAIN = { maxMs: 250, pollMs: 5 };
 
 /** Sends requests to one other broker. */
 export class Peer {
+  /** Number of connections that were established. */
+  connections = 0;
   readonly #setup: PeerSetup;
   readonly #tickets: Tickets;
   readonly #node: string;
@@ -145,6 +147,7 @@ export class Peer {
     void link.ready.then((isReady) => {
       if (!isReady || this.#link !== link) return;
       this.#setup.counters.dialled++;
+      this.connections++;
       this.#failures = 0;
       this.#isGone = false;
       this.#closeWhenIdle(link);

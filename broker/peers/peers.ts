@@ -151,6 +151,11 @@ export class Peers {
     return this.#peers.get(node)?.link?.window.batchBytes ?? FIRST_BATCH_BYTES;
   }
 
+  /** How often this broker has connected to `node`. */
+  connectionsTo(node: string): number {
+    return this.#peers.get(node)?.connections ?? 0;
+  }
+
   /** When a part of a large frame last crossed the connection to `node`; else `-Infinity`. */
   movedMs(node: string): number {
     return this.#peers.get(node)?.link?.movedMs ?? -Infinity;

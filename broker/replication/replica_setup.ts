@@ -95,6 +95,8 @@ export interface ReplicaSetup {
   readonly pace: ReplicationThrottle;
   /** Sends a leader's requests about one log to other brokers. */
   readonly askAbout: (shard: ShardKey, leader: Leadership, log: ShardLogName) => AskReplica;
+  /** How often this broker has connected to another. It changes when that one has restarted. */
+  readonly connectionsTo?: (node: string) => number;
   readonly later: Later;
   /** Clocks for read leases. Without them this broker neither grants nor uses any. */
   readonly clocks?: Clocks;

@@ -117,7 +117,8 @@ export interface StreamHandle {
   /** Reads a state value; pass the `key` or `shard` of the commit that wrote it. */
   state(name: string, options?: StateOptions): Promise<StateValue>;
   /**
-   * Permanently removes a shard's records below `before`; needs the permission `stream.trim`.
+   * Removes a shard's records below `before` for all readers; needs the permission `stream.trim`.
+   * Their bytes leave the disk with their segment, or within the brokers' erasure deadline.
    * @throws {OffsetMismatchError} `expectedOffset` did not match
    */
   trim(before: Offset, options: TrimOptions): Promise<TrimResult>;

@@ -16,6 +16,18 @@ export const JSON_CODEC: JobCodec = {
   decode: (bytes) => bytes.length === 0 ? undefined : fromJson(bytes),
 };
 
+/** `codec`, which also calls `warn` if its `decode` returns a promise. */
+export function warningOfPromises(codec: JobCodec, warn: () => void): JobCodec {
+  return {
+    encode: (value) => codec.encode(value),
+    decode(bytes) {
+      const value = codec.decode(bytes);
+      if (value instanceof Promise) warn();
+      return value;
+    },
+  };
+}
+
 /** Encodes a value; calls `warn` if the default codec loses data. @throws {InvalidArgumentError} */
 export function encode(
   codec: JobCodec,

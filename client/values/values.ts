@@ -3,7 +3,7 @@
 
 import { FelixError } from "../errors/felix_error.ts";
 import type { Route } from "../routing/route.ts";
-import { encode, JSON_CODEC } from "./codec.ts";
+import { encode, JSON_CODEC, warningOfPromises } from "./codec.ts";
 import type { Outcome } from "./outcome.ts";
 import { checkedData, checkSchema, validateStored } from "./schema.ts";
 import { instabilityOf } from "./unstable_schema.ts";
@@ -14,6 +14,8 @@ const ANYTHING: JobSchema<unknown> = { "~standard": { validate: (value) => ({ va
 const EXAMINED_VALUES = 100;
 /** A larger value is not examined, because that costs several times as much as its write. */
 const EXAMINED_BYTES = 4096;
+const ASYNCHRONOUS_DECODE = "returns a promise from decode, which is not awaited and becomes the " +
+  "data; decode synchronously, and do asynchronous work in the schema or after the read";
 
 export class Values<Data> {
   readonly route: Route;
@@ -31,7 +33,9 @@ export class Values<Data> {
     checkSchema(schema, operation);
     this.route = route;
     this.schema = schema;
-    this.codec = codec ?? JSON_CODEC;
+    const warn = () => warnOnce(`the codec of ${route.resource} ${ASYNCHRONOUS_DECODE}`);
+    const isOwn = codec && codec !== JSON_CODEC;
+    this.codec = isOwn ? warningOfPromises(codec, warn) : JSON_CODEC;
     this.#warnOnce = warnOnce;
   }
 

@@ -109,6 +109,17 @@ export function* encodeKeySnapshot(
   return file;
 }
 
+/** How many of a snapshot file's first bytes `claimedNext` needs. */
+export const CLAIM_BYTES = 24;
+
+/** The unverified end of the range that a snapshot file covers; 0 if it is no snapshot. */
+export function claimedNext(start: Uint8Array): number {
+  if (start.length < CLAIM_BYTES) return 0;
+  const view = new DataView(start.buffer, start.byteOffset, start.length);
+  const isKnown = view.getUint32(0, true) === MAGIC && view.getUint32(4, true) === VERSION;
+  return isKnown ? getU64Le(view, 16) : 0;
+}
+
 /** A snapshot file in memory. Rows are numbered from 0. */
 export class KeySnapshot {
   range: SnapshotRange;

@@ -322,6 +322,23 @@ export function recordBefore(
   });
 }
 
+/** The verified position of the record at `offset` in a sealed segment. @throws {StorageError} */
+export function recordAt(state: LogState, segment: Segment, offset: number): Promise<IndexEntry> {
+  return state.environment.openSegments.use(segment.path, async (open) => {
+    const window = new FileWindow(open.file, segment.bytes, MIN_WINDOW_BYTES);
+    const cursor = new RecordCursor();
+    let { offset: at, position } = await seek(state, segment, open, null, window, offset);
+    for (;; at++) {
+      const failure = await readRecord(window, cursor, position, segment.version, at);
+      if (failure !== null) {
+        throw new CorruptionError(failure.kind, state.label, segment.id, position);
+      }
+      if (at === offset) return { offset, position };
+      position += cursor.size;
+    }
+  });
+}
+
 /** The unverified size of the record at `offset` if that is above `minBytes`; otherwise 0. */
 export async function sizeIfAbove(
   state: LogState,

@@ -36,6 +36,7 @@ export class Projection {
     this.#derived = derived;
     this.#replay = new Replay(log, index);
     this.compactor = new Compactor(log, floorBytes, environment);
+    this.compactor.watch(derived, () => this.#isBegun ? this.writes.applied : this.#replay.next);
     this.#consider = () => this.compactor.consider(derived, this.writes);
     this.writes = new OrderedWrites(log, this.#consider);
   }

@@ -30,6 +30,11 @@ export class Replay {
     this.#next = log.base;
   }
 
+  /** The offset below which the index has the log. */
+  get next(): number {
+    return this.#next;
+  }
+
   /** Replays the records below `until`, which must never be truncated. @throws {StorageError} */
   catchUp(until: number): Promise<void> {
     const reading = this.#reading.then(() => this.#read(until));

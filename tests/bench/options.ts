@@ -17,6 +17,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],
   ["distance", "distance/main.ts"],
+  ["erasure", "erasure.ts"],
   ["eviction", "eviction.ts"],
   ["locks", "locks.ts"],
   ["memory-limit", "memory_limit.ts"],

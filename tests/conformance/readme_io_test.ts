@@ -21,7 +21,16 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const PROMISED = "hello\njob: hello\nonline\n";
 /** Pages with a program whose output is in the comments after its `console.log` calls. */
-const GUIDES = ["streams", "views", "caches", "queues", "steps", "tuning", "widening"];
+const GUIDES = [
+  "streams",
+  "views",
+  "caches",
+  "queues",
+  "steps",
+  "tuning",
+  "widening",
+  "removing-data",
+];
 
 function read(page: string): Promise<string> {
   return Deno.readTextFile(new URL(page, REPOSITORY_ROOT));

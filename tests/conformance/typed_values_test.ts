@@ -146,6 +146,30 @@ Deno.test("read starts wherever a subscription can, and a wrong key is named", a
   assertMatch(error.message, /key .*\(7\)/);
 });
 
+Deno.test("a codec whose decode returns a promise causes one warning", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const codec = { encode: String, decode: (bytes: Uint8Array) => Promise.resolve(bytes.length) };
+  const readers: ((client: FelixClient) => Promise<unknown>)[] = [
+    async (client) => {
+      const stream = client.stream("events", { codec });
+      await stream.publishBatch(["abc", "de"]);
+      return (await stream.read()).records[0]!.data;
+    },
+    async (client) => {
+      const queue = client.queue("events", { codec });
+      await queue.add("abc");
+      const { promise, resolve } = Promise.withResolvers();
+      await using _worker = queue.work(({ data }) => resolve(data));
+      return await promise;
+    },
+  ];
+  for (const read of readers) {
+    using warnings = captureWarnings(/codec of .*events returns a promise from decode/);
+    await using client = await connectTo(broker);
+    assertEquals([await read(client), warnings.texts.length], [3, 1]);
+  }
+});
+
 Deno.test("what JSON loses causes one warning, and a result keeps its bigints", async () => {
   using warnings = captureWarnings(/JSON does not preserve Set/, /decimal text/);
   await using broker = await DevBroker.start({ durable: true });

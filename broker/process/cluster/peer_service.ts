@@ -208,6 +208,7 @@ export class PeerService {
       shards: catalog.shards,
       log,
       batchBytes: (node) => this.#peers?.batchBytes(node) ?? Infinity,
+      connectionsTo: (node) => this.#peers?.connectionsTo(node) ?? 0,
       sinceMovedMs: (node) => performance.now() - (this.#peers?.movedMs(node) ?? -Infinity),
       onWaitExtended: (shard) => {
         map.extendedWaits++;

@@ -40,6 +40,8 @@ export interface ReplicationOptions
   readonly log: Logger;
   /** The size of a batch that suits the link to a broker. */
   readonly batchBytes?: (node: string) => number;
+  /** How often this broker has connected to another. */
+  readonly connectionsTo?: (node: string) => number;
   /** The time since a part of a large frame last crossed the link to a broker. */
   readonly sinceMovedMs?: (node: string) => number;
   /** Called when a request waits beyond the quorum timeout, because its shard makes progress. */

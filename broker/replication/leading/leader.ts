@@ -375,7 +375,7 @@ export class Leader implements ShardLeader {
   }
 
   #ship({ name, copy, start }: StartedLog): LogShipper {
-    const { self, later, pace } = this.#setup;
+    const { self, later, pace, connectionsTo } = this.#setup;
     const { generation, followers, learners, isDraining } = this.#set;
     const { log } = copy;
     const { accepted, leader } = log.generations;
@@ -390,6 +390,7 @@ export class Leader implements ShardLeader {
       ask: this.#askAbout(name),
       later,
       pace,
+      connectionsTo,
       isCompacted: name !== "stream",
       isUrgent: isDraining,
       // Send a follower the log of group cursors only once it has all dead letters. Otherwise it

@@ -72,7 +72,8 @@ export class Site implements AsyncDisposable {
   readonly #timeoutMs: number;
   #closeFetch = (): void => {};
 
-  private constructor(client: FelixClient, timeoutMs: number) {
+  /** A site on a client that is connected already; its control plane is unknown. */
+  constructor(client: FelixClient, timeoutMs: number) {
     this.client = client;
     this.#timeoutMs = timeoutMs;
   }

@@ -38,9 +38,10 @@ export class SimulatedBroker {
   readonly volume: Volume;
   /** The broker's current or most recent process. */
   process: SimulatedProcess;
+  /** Settings that override the profile's, from the next start. */
+  readonly env: Record<string, string>;
   readonly #plane: SimulatedControlPlane;
   readonly #profile: Profile;
-  readonly #env: Readonly<Record<string, string>>;
   #probes: ProbeRoutes | null = null;
   #exitCode: number | null = null;
   #shouldRun = false;
@@ -60,7 +61,7 @@ export class SimulatedBroker {
     this.process.kill();
     this.#plane = plane;
     this.#profile = profile;
-    this.#env = env;
+    this.env = { ...env };
   }
 
   get address(): string {
@@ -138,7 +139,9 @@ export class SimulatedBroker {
       FELIX_GROUP_VISIBILITY_TIMEOUT_MS: `${this.#profile.claimMs}`,
       ...this.#profile.kafka === "on" &&
         { FELIX_KAFKA_LISTEN: `${this.process.address}:${this.kafkaPort}` },
-      ...this.#env,
+      ...this.#profile.eraseSeconds > 0 &&
+        { FELIX_DURABLE_ERASE_WITHIN_SECONDS: `${this.#profile.eraseSeconds}` },
+      ...this.env,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;
     const staleMaxSeconds = settings.jwksStaleMaxSeconds;

@@ -16,6 +16,8 @@ export const CONTROL_PLANE_URL = "http://controlplane.invalid";
 
 const BOOTSTRAP = `/internal/bootstrap/tenants/${TENANT}`;
 const BOOTSTRAP_TOKEN = "bootstrap-token-of-a-simulated-cluster";
+/** The operator's actions on the whole cluster; a backup needs `rbac.policy.manage` there. */
+const CLUSTER_ACTIONS = /^(tenant\.manage|node\.|rbac\.policy\.manage)/;
 const RETRANSMIT_MS = 500;
 const ENVIRONMENT: Readonly<Record<string, string>> = {
   FELIX_BOOTSTRAP_ENABLED: "true",
@@ -61,7 +63,7 @@ export class SimulatedControlPlane {
       initial_admin_principals: ["operator"],
       policies: ACTIONS.map((action) => ({
         subject: "role:tenant-admin",
-        object: /^(tenant\.manage|node\.)/.test(action) ? "cluster:*" : `tenant:${TENANT}`,
+        object: CLUSTER_ACTIONS.test(action) ? "cluster:*" : `tenant:${TENANT}`,
         action,
       })),
     });

@@ -30,6 +30,8 @@ export interface Profile {
   readonly kafka: "on" | "off";
   /** Whether one machine reaches the other brokers over a long, slow link that the seed draws. */
   readonly distance: "on" | "off";
+  /** The brokers' erasure deadline; 0 for none. */
+  readonly eraseSeconds: number;
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -50,6 +52,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     kafka: random.pick(["on", "off", "off", "off"]),
     workers: random.pick([1, 1, 1, 1, 1, 1, 2, 3]),
     distance: seed % 5 === 0 ? "on" : "off",
+    eraseSeconds: random.pick([0, 0, 0, 0, 6, 20]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

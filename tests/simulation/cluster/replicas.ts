@@ -14,6 +14,7 @@ import {
 } from "./cluster.ts";
 import { TENANT } from "./control_plane.ts";
 import { DATA_DIRECTORY } from "./volume.ts";
+import { ERASED } from "./workload/erased_data.ts";
 
 /** The replicated logs of each kind of shard. */
 const LOGS: Readonly<Record<"stream" | "cache", readonly LogKind[]>> = {
@@ -50,7 +51,8 @@ export async function replicaDifference(
       const name = `${log}/${stream}/${shard}`;
       // Require replicas to start at the same offset only if nothing is ever removed from the log:
       // they need not compact, trim or apply retention at the same time.
-      const isWhole = log === "streams" && ![SHARDED, LIMITED, WORKED, FLOWS].includes(stream);
+      const shortened = [SHARDED, LIMITED, WORKED, FLOWS, ERASED.stream, ERASED.queue];
+      const isWhole = log === "streams" && !shortened.includes(stream);
       const expected = await readLog(before.get(leader)!, log, stream, shard);
       if (typeof expected === "string") return `${name} on leader ${leader} ${expected}`;
       for (const follower of replicas.filter((id) => id !== leader)) {

@@ -45,6 +45,7 @@ export const SCENARIO_PROFILE: Profile = {
   tokenSeconds: 900,
   kafka: "off",
   distance: "off",
+  eraseSeconds: 0,
 };
 
 /** The scenarios whose names contain one of the `|`-separated parts of `pattern`. */

@@ -8,6 +8,7 @@ import { serviceScenario, type ServiceTask } from "../service/service.ts";
 import { SCRATCH, SimulatedCluster } from "./cluster.ts";
 import { setCompactionFloor } from "./workload/compaction.ts";
 import { drawPath } from "./distance.ts";
+import { createErased } from "./workload/erased_data.ts";
 import type { FaultName } from "./faults.ts";
 import { eventually, Stalled } from "./workload/liveness.ts";
 import { Nemesis } from "./nemesis.ts";
@@ -60,6 +61,7 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   let isDrained = false;
   await drive(cluster, task.seconds * 1000 + OVERTIME_MS, async () => {
     await cluster.createResources();
+    if (profile.eraseSeconds > 0) await createErased(cluster);
     void watchAssignments(cluster, changes);
     await workload.start();
     await nemesis.run(task.faults, task.seconds);
@@ -67,6 +69,7 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
     isDrained = true;
     await workload.checkReaders();
     await eventually("replicas differ at the end", () => replicaDifference(cluster, true));
+    await workload.checkErasure();
     await cluster.deleteStream(SCRATCH);
     await eventually("a deleted stream leaves files", () => anyFileOf(cluster, SCRATCH));
   });

@@ -24,12 +24,19 @@ export class World {
   counters!: CounterLog;
   store!: LogStore;
 
+  /** With `erases`, only an erasure deadline of a second causes compaction. */
+  constructor(readonly erases = false) {}
+
   async open(disk: SimulatedDisk, sharesFsync = false): Promise<void> {
     this.store = await LogStore.open({
       disk,
       sharedFsync: sharesFsync ? { fileBytes: 1000 } : undefined,
       root: "/data",
-      settings: { segmentBytes: 400, indexSpacingBytes: 60 },
+      settings: {
+        segmentBytes: 400,
+        indexSpacingBytes: 60,
+        ...this.erases && { eraseWithinMicros: 1_000_000 },
+      },
       nowMicros: () => this.now * 1000,
       owner: "test",
     });
@@ -39,7 +46,7 @@ export class World {
       nowMs: () => this.now,
       isClockTrusted: () => this.isClockTrusted,
       onCompactionFailed: () => {},
-      compactionFloorBytes: 100,
+      compactionFloorBytes: this.erases ? Infinity : 100,
       snapshotFloorRecords: 6,
     };
     this.cache = await CacheLog.open(await this.store.openLog("caches", KEY), environment);
@@ -90,6 +97,15 @@ export class World {
     await this.cache.compacted();
     await this.counters.compacted();
     this.compactions = this.cache.compactions + this.counters.compactions;
+  }
+
+  /** Lets the erasure deadline pass, with the calls of a broker's timers. */
+  async erase(): Promise<void> {
+    await this.quiet();
+    this.now += 1000;
+    this.store.retryCompactions();
+    await this.quiet();
+    await this.store.retain();
   }
 
   async close(): Promise<void> {

@@ -9,14 +9,14 @@ import { World } from "./cache_world.ts";
 import { StreamWorkload } from "./stream_workload.ts";
 
 /** A cache and its counters, which are compacted every few writes. */
-function cacheWorkload(sharesFsync: boolean): Workload {
-  const world = new World();
+function cacheWorkload(sharesFsync: boolean, erases = false): Workload {
+  const world = new World(erases);
   let round = 0;
   const write = async () => {
     const value = `${round++}`.repeat(30);
     const key = round % 4 === 1 ? "rare" : "hot";
     await all([round % 7 === 0 ? world.delete("rare") : world.put(key, value), world.add("n", 1n)]);
-    await world.quiet();
+    await (erases && round % 3 === 0 ? world.erase() : world.quiet());
   };
   return {
     script: scriptOf(6, write),
@@ -79,6 +79,7 @@ const WORKLOADS: Record<string, () => Workload> = {
   "streams that share an fsync": () => new StreamWorkload(true),
   "a cache": () => cacheWorkload(false),
   "a cache that shares an fsync": () => cacheWorkload(true),
+  "a cache with an erasure deadline": () => cacheWorkload(true, true),
   "a Raft journal": raftWorkload,
 };
 

@@ -38,6 +38,12 @@ export function logsOf(segmentBytes: number) {
 export const everyByte = (disk: SimulatedDisk) =>
   disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);
 
+/** Those of `texts` that occur in a file of the disk. */
+export function foundOn(disk: SimulatedDisk, texts: readonly string[]): string[] {
+  const files = disk.paths().map((path) => new TextDecoder("latin1").decode(disk.bytes(path)));
+  return texts.filter((text) => files.some((file) => file.includes(text)));
+}
+
 /** Runs `scenario` until its end or a power loss; any other failure fails the test. */
 export async function untilPowerLoss(
   disk: SimulatedDisk,

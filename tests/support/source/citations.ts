@@ -42,7 +42,7 @@ const END = {
   source: /\*\/|\n(?![ \t]*(?:\/\/|\*|#))/.source,
   markdown: /\n(?=[ \t]*(?:\n|\||#|[-*] |\d+\. ))/.source,
 };
-const PAGE = { outside: /\bspec\/([\w-]+\.md)/.source, inside: /(?<![\w/])([\w-]+\.md)/.source };
+const PAGE = { outside: /\bspec\/([\w-]+\.md)/.source, inside: /(?<![\w/-])([\w-]+\.md)/.source };
 /** Matches a section number, including the second number of a range such as `§5.1–5.6`. */
 const SECTION = /(?:§+|(?<=§[\d.]+[–-]))(\d+(?:\.\d+)*)/.source;
 const RULE = /\b([A-Z]{1,2}\d+)\b/.source;

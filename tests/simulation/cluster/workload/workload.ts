@@ -16,6 +16,7 @@ import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "../clu
 import { KafkaWorkload } from "../kafka/kafka_workload.ts";
 import { CheckedWrites } from "./checked_writes.ts";
 import { ContestedJobs } from "./contested_jobs.ts";
+import { ErasedData } from "./erased_data.ts";
 import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
 import { GroupViews } from "./group_views.ts";
@@ -54,6 +55,8 @@ export class Workload {
   #checked!: CheckedWrites;
   #filtered!: FilteredReaders;
   #views!: GroupViews;
+  /** `null` if the profile has no erasure deadline. */
+  #erased: ErasedData | null = null;
   #workers: JobWorkers | null = null;
   #values = 0;
   #isRunning = true;
@@ -120,6 +123,11 @@ export class Workload {
     }
     await this.#startJobs();
     await this.kafka?.start();
+    if (this.#cluster.profile.eraseSeconds === 0) return;
+    const erased = this.#erased = new ErasedData(this.#cluster, client);
+    await erased.start();
+    this.#repeat(400, () => erased.step());
+    this.#repeat(3000, () => erased.backUp());
   }
 
   /** Waits until a new client is served by every stream, the group and the cache. */
@@ -160,6 +168,7 @@ export class Workload {
     await this.#checked.finish();
     await this.#filtered.finish();
     await this.#views.finish();
+    await this.#erased?.finish();
     const parts = [...this.#jobs, this.#checked, this.#filtered, this.#views];
     this.signsOfLoss.push(...parts.flatMap(({ problems }) => problems.slice(0, 3)));
   }
@@ -182,6 +191,15 @@ export class Workload {
       const value = await handle.getText(key);
       if (value !== seen) this.signsOfLoss.push(`the watch has ${key} as ${seen}, not ${value}`);
     }
+  }
+
+  /** Checks that removed data leaves the disks, and kept data stays; call it after `finish`. */
+  async checkErasure(): Promise<void> {
+    if (this.#erased === null) return;
+    await this.#cluster.settled();
+    const problem = await this.#erased.search(1000 * this.#cluster.profile.eraseSeconds);
+    if (problem !== null) this.#cluster.scheduler.violated(problem);
+    this.signsOfLoss.push(...this.#erased.problems.slice(0, 3));
   }
 
   async #startJobs(): Promise<void> {
