@@ -48,12 +48,28 @@ const GROUPINGS = "/v1/tenants/{tenant}/rbac/groupings";
 export function rbacOver(rest: Rest): Rights {
   return {
     policies: (filter = {}) => matching(rest.pages<Policy>(POLICIES), filter),
-    addPolicy: async (body) => await rest.change("POST", POLICIES, { body }),
+    async addPolicy(body) {
+      await rest.change("POST", POLICIES, { body });
+      warnOfCredential(rest, body.subject);
+    },
     removePolicy: (policy) => removed(rest, POLICIES, policy),
     groupings: (filter = {}) => matching(rest.pages<Grouping>(GROUPINGS), filter),
-    addGrouping: async (body) => await rest.change("POST", GROUPINGS, { body }),
+    async addGrouping(body) {
+      await rest.change("POST", GROUPINGS, { body });
+      warnOfCredential(rest, body.user);
+    },
     removeGrouping: (grouping) => removed(rest, GROUPINGS, grouping),
   };
+}
+
+/** Such a grant adds nothing (spec/auth.md §15), but a refusal would stop released scripts. */
+function warnOfCredential(rest: Rest, subject: string): void {
+  if (!subject.startsWith("credential:")) return;
+  rest.warn(
+    `policies and roles have no effect on ${subject}. To change its permissions, run felix ` +
+      "credential create with another name, replace the program's file with the new one, and " +
+      "only then delete the old credential",
+  );
 }
 
 function matching<Row extends object>(

@@ -52,7 +52,9 @@ Deno.test("a caller can manage a credential only if it may grant all its permiss
   const team = await api.token("t1", `rbac.policy.manage:${scope}`, `rbac.view:${scope}`);
   const other = "stream.publish:stream:t1/bank/orders";
   assertEquals((await create("own", [PUBLISH], team)).status, 201);
-  assertEquals((await create("own", [PUBLISH], team)).body.code, "already_exists");
+  const { body: again } = await create("own", [PUBLISH], team);
+  assertEquals(again.code, "already_exists");
+  assertEquals(JSON.stringify(again).includes("create a credential with another name"), true);
   assertEquals((await create("wide", [PUBLISH, other], team)).status, 403);
   assertEquals((await create("node", ["node.view:cluster:*"])).status, 403);
   for (const wrong of ["publish:orders", "stream.publish:stream:ops/shop/orders"]) {

@@ -30,7 +30,9 @@ export function applyCredential(
     }
     requireScopes(command, command.permissions);
     if (existing === undefined) return addCredential(state, command, nowMs);
-    const advice = "rotate it for a new secret, or delete it first";
+    const advice = "rotate it for a new secret. For other permissions, create a credential with " +
+      "another name, replace the program's file with the new one, and only then delete the old " +
+      "credential";
     throw new CommandRefused("already_exists", `credential ${name} exists: ${advice}`);
   }
   if (existing === undefined) {
