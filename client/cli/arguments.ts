@@ -5,6 +5,7 @@ import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { StartPosition } from "../types.ts";
 import { usageError } from "./flags.ts";
 import type { FlagTable, FlagValues } from "./flags.ts";
+import { parseTimeOrAge, TIME_FORMS } from "./times.ts";
 
 /** A claimed record as written on the command line. */
 export interface ClaimReference extends RecordReference {
@@ -15,7 +16,7 @@ export interface ClaimReference extends RecordReference {
 /** The flag that restricts a command to one shard. */
 export const SHARD: FlagTable = { shard: { takes: "N", summary: "only this shard" } };
 export const FROM: FlagTable = {
-  from: { takes: "POSITION", summary: "latest, earliest or an offset" },
+  from: { takes: "POSITION", summary: "latest, earliest, an offset, a time, or an age such as 2h" },
 };
 /** The flag that filters records by subject. */
 export const SUBJECTS: FlagTable = {
@@ -33,11 +34,13 @@ export const EXPECT: FlagTable = {
 /** The flag that skips confirmation. */
 export const YES: FlagTable = { yes: { short: "y", summary: "do not ask for confirmation" } };
 
-/** Parses `latest`, `earliest` or an offset. @throws {InvalidArgumentError} */
-export function readPosition(text: string): StartPosition {
+/** Parses `latest`, `earliest`, an offset, a time or an age. @throws {InvalidArgumentError} */
+export function readPosition(text: string, nowMs: number): StartPosition | Date {
   if (text === "latest" || text === "earliest") return text;
   if (/^\d+$/.test(text)) return BigInt(text);
-  return usageError(`a position is latest, earliest or an offset, not ${JSON.stringify(text)}`);
+  const forms = `latest, earliest, an offset, ${TIME_FORMS}`;
+  return parseTimeOrAge(text, nowMs) ??
+    usageError(`a position is ${forms}, not ${JSON.stringify(text)}`);
 }
 
 /** Parses `SHARD:OFFSET` or `SHARD:OFFSET:ATTEMPTS`. @throws {InvalidArgumentError} */

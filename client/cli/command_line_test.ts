@@ -140,8 +140,11 @@ Deno.test("no alias shadows a command or another alias", () => {
 });
 
 Deno.test("start positions and SHARD:OFFSET claim arguments are parsed", () => {
-  assertEquals(["latest", "earliest", "17"].map(readPosition), ["latest", "earliest", 17n]);
-  assertThrows(() => readPosition("-1"), InvalidArgumentError);
+  const positions = ["latest", "earliest", "17", "2027", "2s"].map((text) =>
+    readPosition(text, 3000)
+  );
+  assertEquals(positions, ["latest", "earliest", 17n, 2027n, new Date(1000)]);
+  assertThrows(() => readPosition("-1", 0), InvalidArgumentError);
   assertEquals(readClaim("3:17"), { shard: 3, offset: 17n, attempts: 0 });
   assertEquals(readClaim("3:17:2"), { shard: 3, offset: 17n, attempts: 2 });
   assertThrows(() => readClaim("17"), InvalidArgumentError);

@@ -1,5 +1,18 @@
-// Parses the times that flags take. Rule: a date that does not exist is refused, although
-// `Date.parse` would move it into the next month.
+// Parses the times and ages that commands take. Pure. Rule: a date that does not exist is refused,
+// although `Date.parse` would move it into the next month.
+
+import { usageError } from "./flags.ts";
+
+const UNIT_MS: Readonly<Record<string, number>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+/** What `parseTimeOrAge` accepts, for error messages. */
+export const TIME_FORMS = "a time with a zone, such as 2030-01-31T09:00Z, " +
+  "or an age in s, m, h or d, such as 2h";
 
 /** The Unix milliseconds of a time; `NaN` if it is none. */
 export function parseTime(text: string): number {
@@ -7,4 +20,44 @@ export function parseTime(text: string): number {
   const exists = day === undefined ||
     new Date(Date.UTC(year!, month! - 1, day)).getUTCDate() === day;
   return exists ? Date.parse(text) : NaN;
+}
+
+/** The Unix milliseconds of a time in ISO 8601 with a zone; `NaN` if it is none. */
+export function parseZonedTime(text: string): number {
+  // Check the format: `Date.parse` also accepts "5", and reads a time without a zone as local.
+  return /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(text) ? parseTime(text) : NaN;
+}
+
+/** The milliseconds of an age such as `2h` or `1h30m`; `NaN` if it is none. */
+function parseAge(text: string): number {
+  if (!/^(\d+[smhd])+$/.test(text)) return NaN;
+  let ageMs = 0;
+  for (const [, count, unit = ""] of text.matchAll(/(\d+)(\D)/g)) {
+    ageMs += Number(count) * (UNIT_MS[unit] ?? NaN);
+  }
+  return ageMs;
+}
+
+/** A time with a zone, or the time that lies an age before `nowMs`; `null` if it is neither. */
+export function parseTimeOrAge(text: string, nowMs: number): Date | null {
+  const ageMs = parseAge(text);
+  const ms = Number.isNaN(ageMs) ? parseZonedTime(text) : nowMs - ageMs;
+  // The client refuses a time before 1970, and no record is that old.
+  return Number.isNaN(ms) ? null : new Date(Math.max(0, ms));
+}
+
+/**
+ * Parses `--since`, which also takes times without a zone, because released scripts pass them.
+ * @throws {InvalidArgumentError}
+ */
+export function readSince(text: string, nowMs: number): Date {
+  const time = parseTimeOrAge(text, nowMs);
+  if (time !== null) return time;
+  // `Date.parse` reads "10" and "1.5" as days in 2001.
+  const isNumber = /^[+-]?\d*[.,]?\d*$/.test(text.trim());
+  const isYear = /^\d{4}$/.test(text.trim());
+  const ms = isNumber && !isYear ? NaN : parseTime(text);
+  if (!Number.isNaN(ms)) return new Date(ms);
+  const advice = isNumber ? "; for an offset, use --from" : "";
+  return usageError(`--since takes ${TIME_FORMS}, not ${JSON.stringify(text)}${advice}`);
 }

@@ -1,11 +1,32 @@
 // The times of flags such as `--at` and `--since`.
 
-import { assertEquals } from "@std/assert";
-import { parseTime } from "./times.ts";
+import { assertEquals, assertThrows } from "@std/assert";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { parseTime, parseTimeOrAge, readSince } from "./times.ts";
 
 Deno.test("a day that its month lacks is no time", () => {
   for (const text of ["2027-02-30T09:00Z", "2027-02-29T09:00+01:00", "2027-04-31", "2027/4/31"]) {
     assertEquals(parseTime(text), NaN, text);
   }
   assertEquals(parseTime("2028-02-29T23:00-05:00"), Date.UTC(2028, 2, 1, 4));
+});
+
+const NOW_MS = Date.UTC(2030, 0, 31);
+
+Deno.test("an age counts back from now, and a time needs a zone", () => {
+  const ageOf = (text: string) => NOW_MS - (parseTimeOrAge(text, NOW_MS)?.getTime() ?? NaN);
+  assertEquals(["0s", "90s", "1h30m", "2d"].map(ageOf), [0, 90_000, 5_400_000, 172_800_000]);
+  assertEquals(["2030-01-31T00:00+01:00", "99999d"].map(ageOf), [3_600_000, NOW_MS]);
+  for (const text of ["2030-01-31", "2030-01-31T09:00", "2030-02-30T09:00Z", "2", "1.5h", "2M"]) {
+    assertEquals(parseTimeOrAge(text, NOW_MS), null, text);
+  }
+});
+
+Deno.test("--since takes times without a zone, but no number other than a year", () => {
+  for (const text of ["2027", "2027-01-04", "2027-01-04 09:00", "2027.01.04", "Jan 4 2027"]) {
+    assertEquals(readSince(text, NOW_MS), new Date(text));
+  }
+  for (const text of ["10", " 10", "-1", "1.5", "12345", "", "2 hours", "1.5h", "10 m"]) {
+    assertThrows(() => readSince(text, NOW_MS), InvalidArgumentError, "--since takes");
+  }
 });

@@ -2,10 +2,15 @@
 // per call. The latter is for pipes, signals and the working directory. Results include the exit
 // code.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { dirname, resolve } from "@std/path";
+import { Call } from "../../client/cli/call.ts";
+import { parseCommandLine } from "../../client/cli/command_line.ts";
+import { COMMANDS } from "../../client/cli/commands.ts";
+import { exitCodeOf } from "../../client/cli/exit_code.ts";
 import type { CommandHost } from "../../client/cli/host.ts";
 import { runCommand } from "../../client/cli/run_command.ts";
+import { connectTo } from "./dev_client.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import type { DevBroker } from "./servers.ts";
 
@@ -70,6 +75,44 @@ export function felixAt({ state, broker, tenant, token, caFile }: DevBroker): Fe
     FELIX_AUTH_TOKEN: token,
     FELIX_CA_FILE: caFile,
   });
+}
+
+/** Standard input: all of it, or its pieces as they arrive. */
+export type Input = string | Uint8Array | AsyncIterable<Uint8Array>;
+
+/** Runs a command on a broker's data. After a failure, `err` ends with the error's message. */
+export type ConnectedFelix = (line: string, input?: Input) => Promise<Outcome>;
+
+/** The size of the pieces in which a file is read. */
+const PIECE_BYTES = 64 * 1024;
+
+/** Runs commands over the test's own transport, so that `broker` may be in memory. */
+export function felixConnectedTo(broker: DevBroker, token = broker.token): ConnectedFelix {
+  return async (line, input = "") => {
+    let out = "";
+    let err = "";
+    const host: Partial<CommandHost> = {
+      out: (text) => void (out += typeof text === "string" ? text : new TextDecoder().decode(text)),
+      err: (text) => void (err += text),
+      async *read() {
+        const given = typeof input === "string" ? new TextEncoder().encode(input) : input;
+        if (!(given instanceof Uint8Array)) return yield* given;
+        for (let at = 0; at < given.length; at += PIECE_BYTES) {
+          yield given.subarray(at, at + PIECE_BYTES);
+        }
+      },
+    };
+    try {
+      const parsed = parseCommandLine(COMMANDS, line.split(" "));
+      assert("command" in parsed);
+      const call = new Call(host as CommandHost, parsed.args, parsed.flags);
+      call.connect = () => connectTo(broker, { token });
+      await parsed.command.run(call);
+      return { code: 0, out, err };
+    } catch (error) {
+      return { code: exitCodeOf(error), out, err: `${err}${(error as Error).message}` };
+    }
+  };
 }
 
 /** `deno task felix`, called from `directory`. */

@@ -24,8 +24,8 @@ async function positionsOf(
   call: Call,
   client: FelixClient,
   stream: string,
-  to: StartPosition,
-): Promise<StartPosition | Record<number, StartPosition>> {
+  to: StartPosition | Date,
+): Promise<StartPosition | Date | Record<number, StartPosition>> {
   if (typeof to !== "bigint" || to === 0n || call.flags.has("shard")) return to;
   const { shards } = await client.stream(stream).routing();
   const advice = "each has its own offsets, but all move to this one: give --shard";
@@ -35,7 +35,7 @@ async function positionsOf(
 
 async function create(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
-  const from = readPosition(call.flags.text("from") ?? "earliest");
+  const from = readPosition(call.flags.text("from") ?? "earliest", Date.now());
   await using client = await call.connect();
   const options = { ...shardsOf(call.flags), ...groupSettingsOf(call.flags) };
   const group = client.group(stream, name, options);
@@ -43,21 +43,31 @@ async function create(call: Call): Promise<void> {
   printPositions(call, await group.seek(positions, { ifNew: true }));
 }
 
-async function isBackward(group: GroupHandle, to: StartPosition): Promise<boolean> {
+async function isBackward(
+  client: FelixClient,
+  group: GroupHandle,
+  to: StartPosition | Date,
+): Promise<boolean> {
   if (to === "latest") return false;
+  const stream = client.stream(group.stream);
   const { shards } = await group.describe();
-  return shards.some(({ committed }) =>
-    committed !== null && committed > (to === "earliest" ? 0n : to)
-  );
+  for (const { shard, committed } of shards) {
+    if (committed === null) continue;
+    const target = to instanceof Date ? await stream.offsetAt(to, { shard }) : to;
+    // A shard without a record from that time on moves to its end.
+    if (target === null) continue;
+    if (committed > (target === "earliest" ? 0n : target)) return true;
+  }
+  return false;
 }
 
 async function seek(call: Call): Promise<void> {
   const [stream, name, position] = call.args as [string, string, string];
-  const to = readPosition(position);
+  const to = readPosition(position, Date.now());
   await using client = await call.connect();
   const group = client.group(stream, name, shardsOf(call.flags));
   const positions = await positionsOf(call, client, stream, to);
-  if (!call.flags.has("yes") && await isBackward(group, to)) {
+  if (!call.flags.has("yes") && await isBackward(client, group, to)) {
     call.confirm(`Redeliver records that ${name} has already acknowledged?`);
   }
   printPositions(call, await group.seek(positions));
@@ -121,9 +131,13 @@ export const GROUP_POSITION_COMMANDS: readonly Command[] = [
   {
     name: "group seek",
     takes: "STREAM GROUP POSITION",
-    summary: "move a group to latest, earliest or an offset; invalidates claims",
+    summary: "move a group to latest, earliest, an offset, a time or an age; invalidates claims",
     flags: { ...SHARD, ...YES },
-    examples: ["group seek events billing latest", "group seek events billing 17 --shard 0 --yes"],
+    examples: [
+      "group seek events billing latest",
+      "group seek events billing 2h --yes",
+      "group seek events billing 17 --shard 0 --yes",
+    ],
     run: seek,
   },
   {

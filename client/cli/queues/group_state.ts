@@ -11,6 +11,7 @@ import type { Command } from "../command.ts";
 import { duration, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { kafkaGroupObject, kafkaGroupsOf, kafkaPartitionTable } from "./kafka_groups.ts";
+import { oldestWaiting } from "./oldest_waiting.ts";
 
 /**
  * A group's state on one shard. Claim age and attempts are absent if the broker lacks the extension
@@ -102,6 +103,22 @@ export async function checkExists(
   throw new NotFoundError({ message, operation: "group.describe" });
 }
 
+/** The age of each shard's oldest waiting record. A failed read does not fail the command. */
+async function waitingAgesMs(
+  call: Call,
+  client: FelixClient,
+  stream: string,
+  description: GroupDescription,
+): Promise<Map<number, number>> {
+  const { times, error } = await oldestWaiting(client.stream(stream), description);
+  if (error !== null && error.code !== "forbidden" && !(error instanceof UnsupportedError)) {
+    call.host.err(`warning: OLDEST_WAITING is incomplete: ${visible(error.message)}\n`);
+  }
+  const nowMs = Date.now();
+  // The broker's clock may be ahead of this one.
+  return new Map([...times].map(([shard, time]) => [shard, Math.max(0, nowMs - time.getTime())]));
+}
+
 async function describe(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
   await using client = await call.connect();
@@ -114,7 +131,14 @@ async function describe(call: Call): Promise<void> {
   });
   const blocked = shards.reduce((sum, shard) => sum + (shard.blocked ?? 0), 0);
   const blocking = shards.flatMap((shard) => shard.blocking ?? []);
-  let text = table(HEAD, states.map(rowOf));
+  const agesMs = await waitingAgesMs(call, client, stream, { shards, ...settings });
+  let text = table(
+    [...HEAD, "OLDEST_WAITING"],
+    states.map((state) => {
+      const ageMs = agesMs.get(state.shard);
+      return [...rowOf(state), ageMs === undefined ? "-" : duration(ageMs)];
+    }),
+  );
   if (settings.ordered || settings.subjects) text += `\n${name} is ${settingsText(settings)}\n`;
   if (blocked > 0) {
     const rows = blocking.map(({ shard, offset, attempts, subject }) => [
@@ -144,7 +168,10 @@ async function describe(call: Call): Promise<void> {
       `felix group dead-letters create ${stream} ${name} ${rows[0]![0]}\n`;
   }
   const failed = blocked > 0 && { blocked, blocking };
-  call.print({ group: name, ...settings, shards: states.map(objectOf), ...failed }, text);
+  const objects = states.map((state) => {
+    return { ...objectOf(state), oldest_waiting_ms: agesMs.get(state.shard) ?? null };
+  });
+  call.print({ group: name, ...settings, shards: objects, ...failed }, text);
 }
 
 /** Completes the sentence "The group is". */
@@ -169,7 +196,7 @@ export const GROUP_STATE_COMMANDS: readonly Command[] = [
     name: "group show",
     aliases: ["group describe"],
     takes: "STREAM GROUP",
-    summary: "show a group's position and lag by shard, its settings and its failing records",
+    summary: "show a group's position, lag and its age by shard, its settings and failing records",
     flags: SHARD,
     examples: ["group show events billing"],
     run: describe,

@@ -12,7 +12,7 @@ import type { CallOptions } from "../../types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";
-import { parseTime } from "../times.ts";
+import { parseZonedTime } from "../times.ts";
 import { asText, whole } from "../streams/input.ts";
 import { bytesMember, printable, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
@@ -110,8 +110,7 @@ function objectOf(job: RawJob) {
 export function timeFlag({ flags }: Call, name: string): number | undefined {
   const time = flags.text(name);
   if (time === undefined) return undefined;
-  // Check the format: `Date.parse` also accepts "5", and reads a time without a zone as local.
-  const ms = /^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(time) ? parseTime(time) : NaN;
+  const ms = parseZonedTime(time);
   if (Number.isNaN(ms)) {
     usageError(`--${name} takes a valid time with a zone, such as 2030-01-31T09:00Z`);
   }

@@ -47,6 +47,28 @@ export async function* asText(
 }
 
 /**
+ * Converts input that begins with the byte order mark of UTF-16 to UTF-8. Other input passes
+ * unchanged, so that the caller can name a line that is not UTF-8.
+ */
+export async function* withoutUtf16(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const rest = (async function* () {
+    yield* pieces;
+  })();
+  try {
+    const first = await rest.next();
+    if (first.done) return;
+    const all = (async function* () {
+      yield first.value;
+      yield* rest;
+    })();
+    // Both marks begin with a byte that UTF-8 never has.
+    yield* (first.value[0] ?? 0) >= 0xFE ? asText(all) : all;
+  } finally {
+    await rest.return();
+  }
+}
+
+/**
  * Splits input into lines, without line breaks. Lines that arrive together form one batch. If
  * `isText` and the input has no LF at all, its lines end with CR.
  * @throws {InvalidArgumentError} a line is longer than any record can be
@@ -54,6 +76,7 @@ export async function* asText(
 export async function* lineBatches(
   pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   isText = false,
+  maxLineBytes = LINE_BYTES,
 ): AsyncGenerator<Uint8Array[]> {
   let mayEndWithReturns = isText;
   let begun: Uint8Array[] = [];
@@ -73,7 +96,7 @@ export async function* lineBatches(
     }
     if (from < piece.length) begun.push(piece.subarray(from));
     begunBytes += piece.length - from;
-    if (begunBytes > LINE_BYTES) usageError("a line of the input is too long for a record");
+    if (begunBytes > maxLineBytes) usageError("a line of the input is too long for a record");
     if (lines.length > 0) yield lines;
   }
   const rest = joinBytes(...begun);

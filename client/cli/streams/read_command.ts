@@ -5,61 +5,86 @@ import type { Offset } from "../../types.ts";
 import { readPosition, SHARD, SUBJECTS, subjectsOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { usageError } from "../flags.ts";
-import { parseTime } from "../times.ts";
+import { type FlagValues, usageError } from "../flags.ts";
+import { parseTimeOrAge, readSince, TIME_FORMS } from "../times.ts";
+import { storedMembers } from "./record_json.ts";
 
-/** A shard's start offset; `null` if it has no matching records. */
-async function startOf(
+/** The records to print: from `start`, and appended before `until`. */
+interface Range {
+  readonly start: "earliest" | Offset | Date;
+  readonly until: Date | null;
+}
+
+function startOf(flags: FlagValues, nowMs: number): Range["start"] {
+  const since = flags.text("since");
+  if (since !== undefined) {
+    if (flags.has("from")) usageError("--since cannot be combined with --from");
+    return readSince(since, nowMs);
+  }
+  const from = readPosition(flags.text("from") ?? "earliest", nowMs);
+  return from === "latest" ? usageError("to read from latest, use felix sub") : from;
+}
+
+function rangeOf(flags: FlagValues, nowMs: number): Range {
+  const start = startOf(flags, nowMs);
+  const text = flags.text("until");
+  if (text === undefined) return { start, until: null };
+  const until = parseTimeOrAge(text, nowMs) ??
+    usageError(`--until takes ${TIME_FORMS}, not ${JSON.stringify(text)}`);
+  if (start instanceof Date && until < start) {
+    usageError(`--until must not be before the start, ${start.toISOString()}`);
+  }
+  return { start, until };
+}
+
+/** Prints at most `maxRecords` records of a shard, and returns their number. */
+async function printShard(
   call: Call,
   stream: StreamHandle,
   shard: number,
-): Promise<Offset | undefined | null> {
-  const since = call.flags.text("since");
-  if (since !== undefined) return await stream.offsetAt(new Date(since), { shard });
-  const from = readPosition(call.flags.text("from") ?? "earliest");
-  if (from === "latest") usageError("to read from latest, use felix sub");
-  return from === "earliest" ? undefined : from;
+  { start, until }: Range,
+  maxRecords: number,
+): Promise<number> {
+  let from = start instanceof Date ? await stream.offsetAt(start, { shard }) : start;
+  // With an end offset, a filter does not scan the rest of the log.
+  const end = until === null ? null : await stream.offsetAt(until, { shard });
+  let printed = 0;
+  while (from !== null && printed < maxRecords) {
+    const page = await stream.read({
+      shard,
+      from,
+      maxRecords: Math.min(maxRecords - printed, 10_000),
+      subjects: subjectsOf(call.flags),
+      ...(end === null ? {} : { end }),
+    });
+    for (const record of page.records) {
+      // The first record that is too late may have arrived after the search for `end`.
+      if (until !== null && record.time !== undefined && record.time >= until) return printed;
+      const label = call.flags.has("offsets") ? `${shard}:${record.offset}` : null;
+      const members = call.json ? storedMembers(shard, record) : {};
+      call.printRecord(members, "payload", record.payload, label);
+      printed++;
+    }
+    // Stop only when the offset does not advance: a page can also be empty because its offsets
+    // hold only internal entries, such as a trim marker.
+    from = page.next === from ? null : page.next;
+  }
+  return printed;
 }
 
 async function read(call: Call): Promise<void> {
   const { flags } = call;
-  const since = flags.text("since");
+  const range = rangeOf(flags, Date.now());
   const one = flags.count("shard");
   let left = flags.count("count") ?? Infinity;
-  if (since !== undefined && flags.text("from") !== undefined) {
-    usageError("--since cannot be combined with --from");
-  }
-  if (since !== undefined && Number.isNaN(parseTime(since))) {
-    usageError(`--since is a time like 2026-12-31T18:00:00Z, not ${JSON.stringify(since)}`);
-  }
   await using client = await call.connect();
   const stream = client.stream(call.args[0]!);
   const { shards } = await stream.routing();
-  const isOffset = typeof readPosition(flags.text("from") ?? "earliest") === "bigint";
-  if (isOffset && one === undefined && shards > 1) {
+  if (typeof range.start === "bigint" && one === undefined && shards > 1) {
     usageError(`${stream.name} has ${shards} shards: an offset needs --shard`);
   }
   const wanted = one === undefined ? Array.from({ length: shards }, (_, shard) => shard) : [one];
-  for (const shard of wanted) {
-    let from = await startOf(call, stream, shard);
-    while (from !== null && left > 0) {
-      const maxRecords = Math.min(left, 10_000);
-      const page = await stream.read({
-        shard,
-        maxRecords,
-        subjects: subjectsOf(flags),
-        ...(from === undefined ? {} : { from }),
-      });
-      for (const { offset, payload, time, publisher, subject } of page.records) {
-        const label = flags.has("offsets") ? `${shard}:${offset}` : null;
-        call.printRecord({ shard, offset, time, publisher, subject }, "payload", payload, label);
-      }
-      left -= page.records.length;
-      // Stop only when the offset does not advance: a page can also be empty because its offsets
-      // hold only internal entries, such as a trim marker.
-      from = page.next === from ? null : page.next;
-    }
-  }
+  for (const shard of wanted) left -= await printShard(call, stream, shard, range, left);
 }
 
 export const READ_COMMAND: Command = {
@@ -67,8 +92,9 @@ export const READ_COMMAND: Command = {
   takes: "STREAM",
   summary: "print the records of a durable stream, shard by shard, and exit",
   flags: {
-    from: { takes: "POSITION", summary: "earliest (default) or an offset" },
-    since: { takes: "TIME", summary: "start at the first record at or after this time" },
+    from: { takes: "POSITION", summary: "earliest (default), an offset, a time or an age" },
+    since: { takes: "TIME", summary: "start at the first record at or after this time or age" },
+    until: { takes: "TIME", summary: "stop before the first record at or after this time or age" },
     ...SHARD,
     ...SUBJECTS,
     count: { takes: "N", summary: "stop after N" },
@@ -77,6 +103,7 @@ export const READ_COMMAND: Command = {
   examples: [
     "stream read orders --count 10",
     "stream read orders --since 2026-12-31T18:00:00Z --json",
+    "stream read orders --since 2h --until 30m",
     "stream read orders --shard 0 --from 17 --offsets",
   ],
   run: read,

@@ -3,7 +3,6 @@
 
 import type { FelixClient } from "../../client_types.ts";
 import type { PublishResult } from "../../publish/publish_options.ts";
-import type { FelixEvent } from "../../subscribe/event.ts";
 import {
   FROM,
   KEY_OR_SHARD,
@@ -17,8 +16,9 @@ import {
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
+import { importRecords } from "./import_records.ts";
 import { asText, lineBatches, repeated, whole } from "./input.ts";
-import { bytesMember } from "../output/text.ts";
+import { keyAndHeaders } from "./record_json.ts";
 
 type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
 
@@ -49,6 +49,7 @@ async function publish(call: Call): Promise<void> {
   if (ack !== "message" && ack !== "none") usageError(`--ack is message or none, not ${ack}`);
   const isIdempotent = flags.has("idempotent");
   if (isIdempotent && ack === "none") usageError("--idempotent needs an ack");
+  if (flags.has("records")) return await importRecords(call);
   const records = recordsOf(call);
   const options = {
     ...shardChoiceOf(flags),
@@ -79,17 +80,6 @@ async function checkStart(client: FelixClient, stream: string): Promise<void> {
   if (shards > 1) usageError(`${stream} has ${shards} shards: an offset needs --shard`);
 }
 
-/** An event's JSON fields other than its payload. */
-function membersOf({ shard, offset, recordKey, headers }: FelixEvent): object {
-  const listed = headers.map(([name, value]) => ({ name, ...bytesMember("value", value) }));
-  return {
-    shard,
-    offset,
-    ...(recordKey === undefined ? {} : bytesMember("record_key", recordKey)),
-    ...(listed.length === 0 ? {} : { headers: listed }),
-  };
-}
-
 async function subscribe(call: Call): Promise<void> {
   const { flags } = call;
   const [name] = call.args as [string];
@@ -97,7 +87,7 @@ async function subscribe(call: Call): Promise<void> {
   if (!["raw", "offsets", "json"].includes(format)) {
     usageError(`--format is raw, offsets or json, not ${format}`);
   }
-  const start = readPosition(flags.text("from") ?? "latest");
+  const start = readPosition(flags.text("from") ?? "latest", Date.now());
   const shard = flags.count("shard");
   let left = flags.count("count") ?? Infinity;
   await using client = await call.connect();
@@ -110,7 +100,8 @@ async function subscribe(call: Call): Promise<void> {
     const { offset, payload, droppedBefore } = event;
     if (droppedBefore > 0n) call.host.err(`felix: ${droppedBefore} records were lost here\n`);
     const label = format === "offsets" ? `${event.shard}:${offset ?? "-"}` : null;
-    call.printRecord(membersOf(event), "payload", payload, label);
+    const members = { shard: event.shard, offset, ...keyAndHeaders(event) };
+    call.printRecord(members, "payload", payload, label);
     if (--left === 0) return;
   }
 }
@@ -124,6 +115,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
       file: { takes: "FILE", summary: "read this file instead of stdin" },
       whole: { summary: "publish the whole input as one record, byte for byte" },
       raw: { summary: "publish the lines byte for byte; otherwise they are text, stored as UTF-8" },
+      records: { summary: "import the lines of stream read --json, and print their count" },
       ...KEY_OR_SHARD,
       header: { takes: "NAME=VALUE", summary: "a header of every record; may be repeated" },
       subject: { takes: "SUBJECT", summary: "the subject of every record, such as orders.eu.7" },
@@ -137,6 +129,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
       "pub events --key customer-7 --file orders.jsonl",
       "pub events hello --header source=shop --header lang=en",
       "pub events --whole < picture.png",
+      "pub events --records --file events.jsonl",
     ],
     run: publish,
   },
@@ -154,6 +147,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     examples: [
       "sub events",
       "sub events --from earliest --count 10 --format offsets",
+      "sub events --from 15m",
       "sub events --subject 'orders.*.7' --subject 'refunds.>'",
       "sub events --from 17 --shard 0 --json",
     ],
