@@ -25,7 +25,10 @@ testWith("chromium", "the console shows and manages a cluster", async (test) => 
 
   await test.step("felix console reaches the control plane and the broker", async () => {
     await tab.sees("All tenants, on 1 broker.");
-    await tab.sees("The control plane has fewer than three members");
+    const card = (title: string) => tab.page.locator("section").filter({ hasText: title });
+    const notice = "The control plane has fewer than three members";
+    await tab.sees(notice, card("Notices"));
+    assertEquals(await card("Needs attention").getByText(notice).count(), 0);
     await tab.audit();
     await tab.go("streams");
     await tab.act("Create stream", "felix stream create", { fields: { Name: "orders" } });

@@ -333,6 +333,9 @@ async function blockedGroup({ tab, client }: Setting): Promise<void> {
   await tab.sees("1 blocking record in payments / ledger");
   await tab.go("queues/payments/ledger");
   await tab.sees(MARKUP, tab.row("orders.7"));
+  const error = tab.row("orders.7").getByText(MARKUP);
+  assert(await error.evaluate((cell) => cell.scrollWidth <= cell.clientWidth), "it is not cut");
+  await tab.sees(/oldest waiting record: \d+ m?s$/);
   await tab.audit();
 }
 
@@ -352,7 +355,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
     "records of all shards are listed by time; large values make pages shorter": largeValues,
     "a viewer sees no button that changes anything": viewer,
     "a queue's tabs fit at 1280 px, and count its completed jobs": queueTabs,
-    "a blocked group is in the overview, and shows its last error": blockedGroup,
+    "a blocked group is in the overview, and shows its last error and age": blockedGroup,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, browser, tab }));

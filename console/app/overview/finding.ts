@@ -1,4 +1,4 @@
-// An entry of the overview's "Needs attention" list. Every finding has a remedy.
+// An entry of the overview's lists "Needs attention" and "Notices". Every finding has a remedy.
 
 /** A problem shown on the overview page. */
 export interface Finding {

@@ -56,7 +56,10 @@ export function OverviewPage(): JSX.Element {
     groups: activity.groups(),
     failures,
   });
-  const [shown, pager] = usePage(findings);
+  const problems = findings.filter(({ tone }) => tone !== "plain");
+  const notices = findings.filter(({ tone }) => tone === "plain");
+  const [shown, pager] = usePage(problems);
+  const [shownNotices, noticePager] = usePage(notices);
   const error = streams.error ?? cluster.error ?? sampling.error;
   const isChecked = cluster.data !== undefined && groups.hasRun && (figures.data || figures.error);
   const checked = `${count(activity.size)} of ${plural(durable?.length ?? 0, "durable stream")}`;
@@ -70,7 +73,7 @@ export function OverviewPage(): JSX.Element {
       <Heading title="Overview" />
       <Card title="Needs attention">
         {error && <Problem error={error} />}
-        {findings.every(({ tone }) => tone === "plain") && !error && (
+        {problems.length === 0 && !error && (
           !isChecked ? <Loading /> : (
             <p class="note">
               <Badge tone="good">All clear</Badge> Checked{" "}
@@ -78,9 +81,15 @@ export function OverviewPage(): JSX.Element {
             </p>
           )
         )}
-        {findings.length > 0 && <Findings findings={shown} />}
+        {problems.length > 0 && <Findings findings={shown} />}
         {pager}
       </Card>
+      {notices.length > 0 && (
+        <Card title="Notices">
+          <Findings findings={shownNotices} />
+          {noticePager}
+        </Card>
+      )}
       <TrafficCharts sampler={brokers} error={figures.error} />
       <div class="charts">
         <Chart

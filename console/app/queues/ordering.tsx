@@ -55,7 +55,7 @@ export function Ordering({ queue }: { queue: Queue }): JSX.Element | null {
             ["Failed record", idOf, "text"],
             ["Subject", ({ subject }) => <Clipped text={subject} />, "text"],
             ["Attempts", ({ attempts }) => count(attempts), "number"],
-            ["Last error", ({ error }) => <Clipped text={error} />, "text"],
+            ["Last error", ({ error }) => error ?? "–", "wide"],
             ["Actions", deadLetter, "text"],
           ]}
         />

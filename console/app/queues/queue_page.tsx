@@ -15,6 +15,7 @@ import { Loaded } from "../ui/states.tsx";
 import { groupsOf } from "./groups.ts";
 import { AddJob } from "./job_actions.tsx";
 import { Jobs } from "./jobs.tsx";
+import { OldestWaiting } from "./oldest_waiting.tsx";
 import { Ordering } from "./ordering.tsx";
 import { countCompleted, type Queue, queueIn } from "./queue.ts";
 import { GroupRates } from "./rates.ts";
@@ -107,6 +108,7 @@ export function QueuePage(
           }}
         />
       </Heading>
+      {state.data && <OldestWaiting queue={queue} />}
       {state.data && <Ordering queue={queue} />}
       {state.data && <Rates queue={queue} />}
       <Loaded query={state}>
