@@ -5,11 +5,21 @@ import type { FelixClient, StoredRecord } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { type ConnectedFelix, felixConnectedTo, type Input } from "../support/felix_command.ts";
+import { IN_MEMORY } from "../support/permissions.ts";
 import { sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const TENANT = "t1";
-const SHARDS = { timed: 2, source: 2, copy: 2, edited: 1, broken: 1, large: 1, lagging: 2 };
+const SHARDS = {
+  timed: 2,
+  source: 2,
+  copy: 2,
+  edited: 1,
+  broken: 1,
+  large: 1,
+  lagging: 2,
+  resumed: 1,
+};
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
@@ -181,6 +191,20 @@ async function oldestWaiting({ broker, client, felix }: Setting): Promise<void> 
   await showsAgeOf("all", second);
 }
 
+async function outage({ broker, felix }: Setting): Promise<void> {
+  let restarted: Promise<void> | undefined;
+  async function* input(): AsyncGenerator<Uint8Array> {
+    yield utf8('{"payload":"a"}\n');
+    await broker.stop();
+    restarted = sleep(20_000).then(() => broker.restart());
+    yield utf8('{"payload":"b"}\n');
+  }
+  const { code, err } = await felix("pub resumed --records --idempotent", input());
+  await restarted;
+  assertEquals([code, err], [0, ""]);
+  assertEquals(await printed(felix, "stream read resumed"), "a\nb\n");
+}
+
 Deno.test("commands on records", async (test) => {
   const streams = Object.entries(SHARDS).map(([name, shards]) => ({ name, shards, durable: true }));
   const catalog = { tenants: [{ id: TENANT, namespaces: [{ name: "default", streams }] }] };
@@ -198,4 +222,10 @@ Deno.test("commands on records", async (test) => {
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, felix: felixConnectedTo(broker) }));
   }
+  await test.step({
+    name: "an idempotent import continues after an outage",
+    // A process restarts on another port.
+    ignore: !IN_MEMORY,
+    fn: () => outage({ broker, client, felix: felixConnectedTo(broker) }),
+  });
 });

@@ -10,9 +10,10 @@ import { COMMANDS } from "../../client/cli/commands.ts";
 import { exitCodeOf } from "../../client/cli/exit_code.ts";
 import type { CommandHost } from "../../client/cli/host.ts";
 import { runCommand } from "../../client/cli/run_command.ts";
-import { connectTo } from "./dev_client.ts";
+import { routeTo } from "./dev_client.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import type { DevBroker } from "./servers.ts";
+import { TEST_TRANSPORT } from "./test_transport.ts";
 
 export interface Outcome {
   readonly code: number;
@@ -106,7 +107,10 @@ export function felixConnectedTo(broker: DevBroker, token = broker.token): Conne
       const parsed = parseCommandLine(COMMANDS, line.split(" "));
       assert("command" in parsed);
       const call = new Call(host as CommandHost, parsed.args, parsed.flags);
-      call.connect = () => connectTo(broker, { token });
+      const { broker: addresses, tenant, namespace } = broker;
+      const options = { addresses, tenant, namespace, token, serverName: "localhost" };
+      call.connectOptions = () =>
+        Promise.resolve({ ...options, transport: TEST_TRANSPORT, ...routeTo(broker) });
       await parsed.command.run(call);
       return { code: 0, out, err };
     } catch (error) {

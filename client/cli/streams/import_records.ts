@@ -123,7 +123,8 @@ export async function importRecords(call: Call): Promise<void> {
   checkFlags(call);
   const { flags, host } = call;
   const [name] = call.args as [string];
-  await using client = await call.connect();
+  // Unlike a short command, an import should wait for a failover, as a client does by default.
+  await using client = await call.connect({ reconnect: {} });
   const stream = client.stream(name);
   const { shards } = await stream.routing();
   await using producer = flags.has("idempotent") ? await stream.producer() : null;
