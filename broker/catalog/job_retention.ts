@@ -22,20 +22,40 @@ export interface JobRetentionOptions {
   readonly groupsOf: (shard: ShardKey) => ShardGroups | undefined;
 }
 
+/** What a journal's newest checkpoint below `until` says. A truncation changes `cuts`. */
+interface Search {
+  readonly until: number;
+  readonly cuts: number;
+  readonly retentionMs: number | undefined;
+}
+
+/** A journal or a cache can have the key of a stream, but its offsets are its own. */
+function isCompacted(log: SegmentLog): boolean {
+  return log.volume !== undefined;
+}
+
 /** Installs the retention hooks on `store` that protect unfinished jobs. */
 export function guardJobs(options: JobRetentionOptions): void {
   const { store, after, isReplicated, isCompact, groupsOf } = options;
-  /** For each journal, an offset below which the journal is known to have no checkpoint. */
-  const searched = new WeakMap<SegmentLog, number>();
+  const searches = new WeakMap<SegmentLog, Search>();
+
+  /** The queue's retention time. Only the records since the last search are read. */
+  const retentionMsIn = async (journal: SegmentLog): Promise<number | undefined> => {
+    const { readable, snapshotFile: { cuts } } = journal;
+    const last = searches.get(journal);
+    const known = last?.cuts === cuts ? last : undefined;
+    const checkpoint = await checkpointIn(journal, known?.until);
+    const retentionMs = checkpoint === null ? known?.retentionMs : checkpoint.retention_ms;
+    searches.set(journal, { until: readable, cuts, retentionMs });
+    return retentionMs;
+  };
 
   store.policyOf = async (key, log, policy) => {
-    const journal = store.find("streams", key) === log ? store.find("groups", key) : null;
+    const journal = isCompacted(log) ? null : store.find("groups", key);
     if (journal === null || isCompact(key)) return policy;
-    const { readable } = journal;
-    const checkpoint = await checkpointIn(journal, searched.get(journal));
-    if (checkpoint === null) searched.set(journal, readable);
-    if (checkpoint?.retention_ms === undefined) return policy;
-    const maxAgeMicros = Math.min(policy.maxAgeMicros ?? Infinity, 1000 * checkpoint.retention_ms);
+    const retentionMs = await retentionMsIn(journal);
+    if (retentionMs === undefined) return policy;
+    const maxAgeMicros = Math.min(policy.maxAgeMicros ?? Infinity, 1000 * retentionMs);
     return { ...policy, maxAgeMicros };
   };
 
@@ -55,8 +75,7 @@ export function guardJobs(options: JobRetentionOptions): void {
   };
 
   store.guardOf = (key, log, { maxBytes = Infinity } = {}) => async (until, hasHeaders) => {
-    // A journal or a cache can have the key of a stream, but its offsets are its own.
-    if (store.find("streams", key) !== log) return until;
+    if (isCompacted(log)) return until;
     await moveBlockingJobs(key, until, maxBytes);
     const journal = store.find("groups", key);
     if (journal === null && store.has("groups", key)) return 0;

@@ -256,7 +256,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a journal's erasure waits for the floor of its stream",
     file: "catalog/job_retention.ts",
-    from: 'if (store.find("streams", key) !== log) return until;',
+    from: "if (isCompacted(log)) return until;",
     to: "",
     profile: "erasure reaches every disk",
   },

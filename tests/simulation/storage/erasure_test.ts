@@ -104,6 +104,16 @@ Deno.test("a crash in a trim's erasure loses nothing, and erasure continues", as
   });
 });
 
+Deno.test("a trim is erased also if nothing else would fsync it", async () => {
+  const log = await openLog(new SimulatedDisk(), {
+    settings: { ...ERASING.settings, fsync: "none" },
+  });
+  await fill(log);
+  await trim(log, TRIMMED);
+  await retainTwice(log);
+  assertEquals(log.base, TRIMMED);
+});
+
 Deno.test("without a deadline, a trimmed segment that holds kept records stays whole", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);

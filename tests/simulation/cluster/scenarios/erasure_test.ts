@@ -184,6 +184,7 @@ export const SCENARIOS: Scenarios = {
 
   "erasure writes nothing if nothing was removed, through elections and restarts": {
     profile,
+    settings: { brokers: { FELIX_DURABLE_SCRUB_BYTES_PER_SEC: "0" } },
     async run(cluster) {
       const erased = await startErased(cluster);
       await using client = await cluster.connect();
@@ -201,7 +202,14 @@ export const SCENARIOS: Scenarios = {
         await cluster.settled();
         await client.cache(ERASED.cache).put(`new key ${broker.id}`, "value");
       }
-      await sleep(2 * DEADLINE_MS);
+      const reads = () =>
+        Promise.all(
+          cluster.brokers.map((broker) => broker.metric("felix_storage_read_records_total")),
+        );
+      await sleep(DEADLINE_MS);
+      const earlierReads = await reads();
+      await sleep(DEADLINE_MS);
+      assertEquals(await reads(), earlierReads);
       const after = cluster.brokers.flatMap(compactedSegmentsOf);
       assertEquals(before.filter((segment) => !after.includes(segment)), []);
     },
