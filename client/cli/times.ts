@@ -53,6 +53,8 @@ export function parseTimeOrAge(text: string, nowMs: number): Date | null {
 export function readSince(text: string, nowMs: number): Date {
   const time = parseTimeOrAge(text, nowMs);
   if (time !== null) return time;
+  // Released scripts pass 0 for "from the start", and get that.
+  if (text === "0") return new Date(0);
   // `Date.parse` reads "10" and "1.5" as days in 2001.
   const isNumber = /^[+-]?\d*[.,]?\d*$/.test(text.trim());
   const isYear = /^\d{4}$/.test(text.trim());

@@ -26,6 +26,7 @@ Deno.test("--since takes times without a zone, but no number other than a year",
   for (const text of ["2027", "2027-01-04", "2027-01-04 09:00", "2027.01.04", "Jan 4 2027"]) {
     assertEquals(readSince(text, NOW_MS), new Date(text));
   }
+  assertEquals(readSince("0", NOW_MS), new Date(0));
   for (const text of ["10", " 10", "-1", "1.5", "12345", "", "2 hours", "1.5h", "10 m"]) {
     assertThrows(() => readSince(text, NOW_MS), InvalidArgumentError, "--since takes");
   }
