@@ -4,7 +4,7 @@
 import { SLOW_MS } from "../connection/progress.ts";
 import type { Route } from "../routing/route.ts";
 import { isUnderway } from "./abandoned_writes.ts";
-import type { CacheCall, CacheRequest, SendingStream } from "./cache_call.ts";
+import type { CacheCall, CacheRequest, SendingStream, StreamPurpose } from "./cache_call.ts";
 import type { CacheStream } from "./cache_stream.ts";
 
 /** So many shards of a broker have streams of their own for touches. Further ones share them. */
@@ -12,12 +12,17 @@ const MAX_TOUCH_LANES = 128;
 /** So many of those keep their streams while they are idle. */
 const KEPT_TOUCH_LANES = 16;
 
-/** The plain or the versioned streams to a broker. Responses on plain ones carry no version. */
+/** The streams to a broker that have one purpose. */
 export class BrokerStreams {
   readonly open: CacheStream[] = [];
   opening: Promise<void> | null = null;
 
-  constructor(readonly isVersioned: boolean, readonly isForTouches: boolean = false) {}
+  constructor(readonly purpose: StreamPurpose) {}
+
+  /** Whether a stream accepts new requests. */
+  get isUsable(): boolean {
+    return this.open.some(({ usable }) => usable);
+  }
 
   /** Whether a slow transfer delays a request. */
   get isDelayed(): boolean {
@@ -36,8 +41,8 @@ type StreamPair = readonly [plain: BrokerStreams, versioned: BrokerStreams];
  * delay neither reads nor the touches of other shards. An idle lane passes to another shard.
  */
 class TouchLane {
-  readonly usual: BrokerStreams = new BrokerStreams(false, true);
-  readonly detour: BrokerStreams = new BrokerStreams(false, true);
+  readonly usual: BrokerStreams = new BrokerStreams("touches");
+  readonly detour: BrokerStreams = new BrokerStreams("touches");
   readonly all: readonly BrokerStreams[] = [this.usual, this.detour];
   route: Route | null = null;
   shard = 0;
@@ -58,11 +63,18 @@ class TouchLane {
 }
 
 export class BrokerLanes {
-  readonly usual: StreamPair = [new BrokerStreams(false), new BrokerStreams(true)];
-  readonly detour: StreamPair = [new BrokerStreams(false), new BrokerStreams(true)];
-  readonly lease: BrokerStreams = new BrokerStreams(true);
+  readonly usual: StreamPair = [new BrokerStreams("plain"), new BrokerStreams("versioned")];
+  readonly detour: StreamPair = [new BrokerStreams("plain"), new BrokerStreams("versioned")];
+  /**
+   * For gets that would otherwise wait for the fsyncs of other keys. Invariants:
+   * - Only gets are sent here, so none waits for an fsync, and no write is abandoned here.
+   * - When a get is sent here, no write of its key is unanswered, apart from an abandoned touch.
+   * - No write of its key is sent, on any stream, until that get has settled.
+   */
+  readonly reads: BrokerStreams = new BrokerStreams("reads");
+  readonly lease: BrokerStreams = new BrokerStreams("versioned");
   /** Takes the place of `lease` while the connection for renewals is open. */
-  readonly renewal: BrokerStreams = new BrokerStreams(true);
+  readonly renewal: BrokerStreams = new BrokerStreams("versioned");
   readonly #touches: TouchLane[] = [];
   /** The latest call that sends a large value to a distant broker. */
   upload: CacheCall | undefined;
@@ -70,7 +82,7 @@ export class BrokerLanes {
 
   get all(): readonly BrokerStreams[] {
     const touches = this.#touches.flatMap(({ all }) => all);
-    return [...this.usual, ...this.detour, this.lease, this.renewal, ...touches];
+    return [...this.usual, ...this.detour, this.reads, this.lease, this.renewal, ...touches];
   }
 
   /** Whether small requests take the detour. */

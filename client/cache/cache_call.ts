@@ -68,13 +68,18 @@ export interface CacheScope {
   readonly turns: KeyTurns<CacheCall>;
 }
 
+/**
+ * What a stream carries. Only responses on a `versioned` one have a version, and the requests on
+ * one for `touches` wait for an fsync.
+ */
+export type StreamPurpose = "plain" | "versioned" | "touches" | "reads";
+
 /** A stream, as far as a request that follows another one needs to know it. */
 export interface SendingStream {
   readonly broker: string;
   readonly usable: boolean;
   readonly outstanding: number;
-  /** Whether this is one of the streams for touches, which wait for an fsync. */
-  readonly isForTouches: boolean;
+  readonly purpose: StreamPurpose;
   /** Whether the stream uses a publish connection; see `Broker.requestLink`. */
   readonly isOnStandIn: boolean;
   /** Whether `call` or an earlier request is unanswered, even if its caller has given up. */

@@ -8,6 +8,7 @@ import "./answer_order_test.ts";
 import "./bad_input_test.ts";
 import "./busy_key_test.ts";
 import "./cache_order_test.ts";
+import "./cache_reads_test.ts";
 import "./cache_test.ts";
 import "./cache_upkeep_test.ts";
 import "./cipher_suites_test.ts";
