@@ -32,6 +32,14 @@ const USUAL: Plan = {
 
 const ALONE: Plan = { ...USUAL, brokers: 1, disturbance: "reset" };
 const CROWD: Plan = { ...ALONE, kinds: ["read"], rate: 20, disturbance: "crowd" };
+const SLOW_WRITES: Plan = {
+  ...ALONE,
+  kinds: ["get", "put"],
+  keys: 50,
+  roundTripMs: 0,
+  disturbance: "slowDisk",
+  lastsMs: 3000,
+};
 
 export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   "pace: hits of one busy key take one round trip": {
@@ -112,6 +120,12 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
   },
   "isolation: slow downloads delay no small read when memory is short": {
     plan: { ...CROWD, residentMiB: 340 },
+  },
+  "isolation: slow puts delay no get of another key": {
+    plan: SLOW_WRITES,
+  },
+  "isolation: slow counts delay no distant get in a cluster": {
+    plan: { ...SLOW_WRITES, kinds: ["get", "count"], brokers: 3, roundTripMs: 40 },
   },
   "rest: leaders stay although one shard makes its disk slow": {
     plan: { ...USUAL, kinds: ["read"], rate: 20, rest: "busyShard" },

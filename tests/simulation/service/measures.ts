@@ -38,9 +38,31 @@ export function degradation(
   usualMs: number,
   nowMs: number,
 ): string | null {
+  return failures(samples) ?? slowness(samples, usualMs, nowMs);
+}
+
+/** Whether the median call is slower than `usualMs` allows. */
+export function slowness(
+  samples: readonly Sample[],
+  usualMs: number,
+  nowMs: number,
+): string | null {
   const tookMs = latencyMs(samples, nowMs);
   const isSlow = tookMs > SLACK_FACTOR * usualMs + SLACK_MS;
-  return failures(samples) ?? (isSlow ? `calls take ${tookMs} ms instead of ${usualMs}` : null);
+  return isSlow ? `calls take ${tookMs} ms instead of ${usualMs}` : null;
+}
+
+/** The gets, of `samples` in call order, that had no earlier write of their key to wait for. */
+export function independentGets(samples: readonly Sample[]): Sample[] {
+  const busyUntilMs = new Map<string, number>();
+  return samples.filter(({ kind, key, startMs, endMs, error }) => {
+    const untilMs = busyUntilMs.get(key) ?? -Infinity;
+    if (kind === "get") return untilMs < startMs;
+    // Nothing shows when the broker has answered a write whose caller gave up.
+    const answeredMs = error?.outcomeUnknown ? Infinity : endMs;
+    busyUntilMs.set(key, Math.max(untilMs, answeredMs));
+    return false;
+  });
 }
 
 /** The calls, of `samples` in call order, that took effect before an earlier one. */

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
-import { degradation, overtakers, type Sample, wrongReads } from "./measures.ts";
+import { degradation, independentGets, overtakers, type Sample, wrongReads } from "./measures.ts";
 import { formatPlan, parsePlan, planOf } from "./plan.ts";
 
 function samples(...calls: Partial<Sample>[]): Sample[] {
@@ -19,6 +19,20 @@ Deno.test("a call in flight counts with its age, and one failure is too many", (
   assertEquals(degradation(samples({ endMs: Infinity }), 1, 90), "calls take 90 ms instead of 1");
   const error = { name: "TimeoutError", outcomeUnknown: false };
   assertEquals(degradation(samples({}, { error }), 100, 200), "1 of 2 calls fail (TimeoutError)");
+});
+
+Deno.test("a get is independent once the earlier writes of its key are answered", () => {
+  const error = { name: "TimeoutError", outcomeUnknown: true };
+  const calls = samples(
+    {},
+    { kind: "put" },
+    { startMs: 5 },
+    { startMs: 5, key: "b" },
+    { startMs: 11 },
+    { startMs: 12, endMs: 20, kind: "put", error },
+    { startMs: 30 },
+  );
+  assertEquals(numbers(independentGets(calls)), [1, 4, 5]);
 });
 
 Deno.test("positions must rise within a sequence, but not across sequences", () => {

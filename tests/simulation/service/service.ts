@@ -9,7 +9,15 @@ import { currentProcess } from "../cluster/scheduler.ts";
 import { type KindName, KINDS, RESOURCE, valueOf } from "./calls.ts";
 import { DISTURBANCES, LARGE_KEY } from "./disturbances.ts";
 import { SteadyLoad } from "./load.ts";
-import { degradation, failures, latencyMs, overtakers, wrongReads } from "./measures.ts";
+import {
+  degradation,
+  failures,
+  independentGets,
+  latencyMs,
+  overtakers,
+  slowness,
+  wrongReads,
+} from "./measures.ts";
 import { isPlanned, type Plan } from "./plan.ts";
 import { unrest } from "./rest.ts";
 
@@ -22,6 +30,8 @@ const GRACE_MS = 5000;
 const RECOVERY_WINDOWS = 6;
 /** Enough records that the first ones are in a sealed segment, and are read from disk. */
 const OLD_RECORDS = 2000;
+/** The first gets beside a write wait for it, or time out. They must be a minority. */
+const MIN_GETS = 20;
 
 export type Property = "pace" | "continuity" | "recovery" | "order" | "isolation" | "rest";
 
@@ -73,6 +83,11 @@ async function serve(cluster: SimulatedCluster, plan: Plan): Promise<string[]> {
   cluster.scheduler.trace("DISTURBANCE", `${plan.disturbance} has ended`);
   if (plan.disturbance === "crowd") {
     findings.push(...judgeSpeed("isolation", disturbedMs, asBefore));
+  }
+  if (mustIsolateGets(plan)) {
+    const gets = independentGets(load.samples).filter(({ startMs }) => startMs >= disturbedMs);
+    const found = gets.length < MIN_GETS ? null : slowness(gets, asBefore("get"), now());
+    if (found !== null) findings.push(`isolation of get: ${found}`);
   }
 
   await sleep(GRACE_MS);
@@ -134,6 +149,14 @@ function mustSucceed(kind: KindName, { disturbance, deadline }: Plan, timeoutMs:
   if (disturbance === "reset") return KINDS[kind].isRepeatable === true && deadline >= 20;
   // A handover stops writes for up to a few seconds, however near the client is.
   return isPlanned(disturbance) && timeoutMs >= 5000;
+}
+
+/** Whether the plan has writes that are so slow that no get of another key may wait for them. */
+function mustIsolateGets({ kinds, disturbance, roundTripMs, deadline }: Plan): boolean {
+  // Once the writes time out, too few keys are left whose gets are known to be independent.
+  if (deadline < 20) return false;
+  // A distant client keeps its gets among the writes until those have taken two round trips.
+  return disturbance === "slowDisk" && kinds.includes("get") && roundTripMs <= 40;
 }
 
 /** Waits for one window, and returns when it began. */
