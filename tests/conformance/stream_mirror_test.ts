@@ -4,7 +4,8 @@
 import { ConnectionError } from "@felix/client/errors";
 import { encodeRecordBlock, shardForKey } from "@felix/wire";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { poll } from "../support/poll.ts";
+import { poll, sleep } from "../support/poll.ts";
+import { testInMemory } from "../support/permissions.ts";
 import { Site } from "../support/stream_mirror.ts";
 
 const ORDERS = { name: "orders" };
@@ -220,4 +221,22 @@ Deno.test("no saved name lets a stream mirror forge a line or emit terminal cont
     assertStringIncludes(out, "a\\nforged\\t1\\x1b[2J\\u202eb", line);
     assertEquals(["\x1b", "\u202e", "\nforged"].filter((text) => out.includes(text)), [], line);
   }
+});
+
+testInMemory("a single run waits for a target that is briefly unavailable", async () => {
+  await using source = await Site.start({ name: "orders" });
+  await using target = await Site.start({ name: "orders" });
+  await source.client.stream("orders").publish("a");
+  // Other commands give up soon.
+  target.options = { reconnect: { attempts: 1 }, dialTimeoutMs: 500 };
+  let restarted: Promise<void> | undefined;
+  const connect = source.connect.bind(source);
+  source.connect = async () => {
+    await target.broker.stop();
+    restarted = sleep(3000).then(() => target.broker.restart());
+    return await connect();
+  };
+  const outcome = await target.mirror(ONCE, source);
+  await restarted;
+  assertEquals([outcome, await target.texts("orders")], [QUIET, ["a"]]);
 });

@@ -31,8 +31,8 @@ export class Site implements AsyncDisposable {
     return new Site(broker, await connectTo(broker, { namespace: NAMESPACE }));
   }
 
-  connect(): Promise<FelixClient> {
-    return connectTo(this.broker, { namespace: NAMESPACE, ...this.options });
+  connect(asked: Partial<ConnectOptions> = {}): Promise<FelixClient> {
+    return connectTo(this.broker, { namespace: NAMESPACE, ...this.options, ...asked });
   }
 
   /** Shard 0 of a stream with its reserved headers, as a mirror reads and writes it. */
@@ -58,7 +58,7 @@ export class Site implements AsyncDisposable {
       const parsed = parseCommandLine(MIRROR_COMMANDS, ["mirror", ...line.split(" ")]);
       if ("help" in parsed) throw new Error(`${line} is no command`);
       const call = new Call(host, parsed.args, parsed.flags);
-      call.connect = () => this.connect();
+      call.connect = (asked) => this.connect(asked);
       await (source ? runMirrors(call, () => source.connect()) : parsed.command.run(call));
       return { code: 0, out, err };
     } catch (error) {

@@ -40,7 +40,8 @@ export async function runMirrors(
   const forget = host.onStop?.(() => stopped.abort());
   try {
     await using targetClient = await whenReachable(named("target", surroundings), () => {
-      return call.connect();
+      // A single run has no second try, and must wait for what it has just created to be served.
+      return call.connect(surroundings.isOnce ? { reconnect: {} } : {});
     });
     if (targetClient === null) return;
     const target = clusterOf(targetClient);
