@@ -31,6 +31,8 @@ const SERVERS: Readonly<Record<string, string>> = {
   "deno task broker": ".felix/dev.json",
   "deno task controlplane --peers": ".felix/controlplane/controlplane.json",
 };
+/** The sections of the README that a Node user follows in a project, and not in the clone. */
+const WITH_NPM = /^## (Install with npm|Workflows)\n/;
 const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.0.0.1:0";
 /** Guides whose first script is part of a web page, or needs a cluster's credentials. */
 const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
@@ -128,7 +130,9 @@ Deno.test("the README and the guides work as typed", async (context) => {
   await run("git", ["clone", "--quiet", ROOT, clone.folder], ".");
 
   const page = await Deno.readTextFile(`${ROOT}README.md`);
-  const [inClone = "", withNpm = ""] = page.split("## Install with npm");
+  const sections = page.split(/^(?=## )/m);
+  const inClone = sections.filter((section) => !WITH_NPM.test(section)).join("");
+  const withNpm = sections.filter((section) => WITH_NPM.test(section)).join("");
   await follow(inClone, clone, context);
   await clone.stop();
 
