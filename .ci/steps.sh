@@ -44,6 +44,7 @@ step releases full main npm,python,nats-server,redis-server,bundles deno task te
 step recipes full main npm deno task test-recipes
 step medusa full main npm,postgres,redis-server deno task test-medusa
 step release full main npm deno task release --dry-run
+step staged full main npm deno task test-staged
 step workflows full main actionlint actionlint
 step older-client nightly main npm,python,nats-server,redis-server,bundles \
   env TEST_OLDER_CLIENT=1 deno task test-releases

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 90
     steps:
       # Earlier releases are taken from the history.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/tools
@@ -32,7 +32,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: |
           names=$(.ci/run --list | awk -F '\t' '$2 != "named" { print $1 }' | jq -Rnc '[inputs]')
@@ -48,7 +48,7 @@ jobs:
       matrix:
         step: ${{ fromJSON(needs.steps.outputs.names) }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/tools

@@ -11,20 +11,18 @@ jobs:
     environment: release
     permissions:
       contents: read
-      # JSR authenticates the workflow by this token, and npm uses it for provenance.
+      # JSR and npm authenticate the workflow by this token, so it needs no secret.
       id-token: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: denoland/setup-deno@v2
         with:
           deno-version: 2.9.6
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
+          # Trusted publishing needs npm 11.5.1 or later, which comes with this version.
           node-version: 24
       - run: deno install --frozen
-      - run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          deno task release
+      - run: deno task release --scope "$RELEASE_SCOPE"
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          RELEASE_SCOPE: ${{ vars.RELEASE_SCOPE }}

@@ -1,19 +1,38 @@
-// `deno task release [--dry-run]`: publishes the client and its libraries to JSR, and the tarballs
-// of `deno task package` to npm. Rule: only a clean checkout of the version's tag is published. A
-// run that has failed can be repeated, since what a registry already has is skipped.
+// `deno task release --scope NAME [--dry-run]`: publishes the client and its libraries to JSR, and
+// the tarballs of `deno task package` to npm, under the publisher's scope. Rule: only a clean
+// checkout of the version's tag is published. A dry run needs no scope.
 // deno-lint-ignore-file no-console -- a command that prints what it does
 
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { PackagingFailed, run } from "../npm/run.ts";
+import { type Manifest, SOURCE_SCOPE } from "./manifests.ts";
+import { publishToJsr, publishToNpm } from "./registries.ts";
+import { LIBRARIES, readJson, stageForJsr, stageForNpm } from "./staging.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
-/** Each needs those before it. */
-const LIBRARIES = ["wire", "transport", "client"];
+/** The names that both registries accept. */
+const SCOPE = /^[a-z0-9]+(?:-[a-z0-9]+)*$/;
+const NO_SCOPE = "Name a scope that you own on JSR and npm: deno task release --scope NAME. " +
+  "The workflow takes it from the variable RELEASE_SCOPE; see CONTRIBUTING.md.";
+
+function refuse(message: string): never {
+  console.error(message);
+  Deno.exit(1);
+}
+
+/** The scope without its `@`. The option is empty in a workflow whose variable is not set. */
+function scopeOf(option: string, isDryRun: boolean): string {
+  if (option === "") return isDryRun ? SOURCE_SCOPE : refuse(NO_SCOPE);
+  const scope = option.replace(/^@/, "");
+  if (SCOPE.test(scope)) return scope;
+  refuse(`"${option}" is not a scope. Use lowercase letters and digits, with hyphens between.`);
+}
 
 async function versionOf(manifest: string): Promise<string> {
-  return JSON.parse(await Deno.readTextFile(join(ROOT, manifest))).version;
+  const { version } = await readJson<Manifest>(join(ROOT, manifest));
+  return version;
 }
 
 /** What must be done before this checkout can be published as `version`. */
@@ -27,15 +46,12 @@ async function missingSteps(version: string): Promise<string[]> {
   return missing;
 }
 
-/** Runs a command on this terminal, where a registry may ask for a login. */
-async function publish(command: string, args: readonly string[], cwd: string): Promise<void> {
-  console.log(`${command} ${args.join(" ")}  # in ${cwd}`);
-  const { success } = await new Deno.Command(command, { args: [...args], cwd }).spawn().status;
-  if (!success) throw new PackagingFailed(`${command} ${args.join(" ")} failed`);
-}
-
-const { values } = parseArgs({ args: Deno.args, options: { "dry-run": { type: "boolean" } } });
-const dryRun = values["dry-run"] ? ["--dry-run"] : [];
+const { values } = parseArgs({
+  args: Deno.args,
+  options: { "dry-run": { type: "boolean" }, scope: { type: "string" } },
+});
+const isDryRun = values["dry-run"] ?? false;
+const scope = scopeOf(values.scope ?? "", isDryRun);
 const version = await versionOf("package.json");
 for (const library of LIBRARIES) {
   if (await versionOf(`${library}/deno.json`) === version) continue;
@@ -44,20 +60,17 @@ for (const library of LIBRARIES) {
 const missing = await missingSteps(version);
 if (missing.length > 0) {
   console.error(`Before ${version} can be published: ${missing.join("; ")}.`);
-  if (dryRun.length === 0) Deno.exit(1);
+  if (!isDryRun) Deno.exit(1);
 }
 
 await run(Deno.execPath(), ["task", "package"], ROOT);
-for (const library of LIBRARIES) {
-  const flags = dryRun.length > 0 ? [...dryRun, "--allow-dirty", "--quiet"] : [];
-  await publish(Deno.execPath(), ["publish", ...flags], join(ROOT, library));
-}
-const provenance = Deno.env.has("GITHUB_ACTIONS") && dryRun.length === 0 ? ["--provenance"] : [];
-for (const name of [...LIBRARIES, "felix"]) {
-  const isThere = dryRun.length === 0 &&
-    await run("npm", ["view", `@felix/${name}@${version}`, "version"], ROOT).catch(() => "");
-  if (isThere) continue;
-  const tarball = `./${name === "felix" ? "" : "felix-"}${name}-${version}.tgz`;
-  const flags = ["--access", "public", "--loglevel", "warn", ...provenance, ...dryRun];
-  await publish("npm", ["publish", tarball, ...flags], join(ROOT, "dist"));
+const staging = await Deno.makeTempDir({ prefix: "felix-release-" });
+try {
+  await stageForJsr(ROOT, scope, join(staging, "jsr"));
+  const tarballs = await stageForNpm(ROOT, scope, join(staging, "npm"));
+  const options = { isDryRun, print: console.log };
+  await publishToJsr(join(staging, "jsr"), options);
+  await publishToNpm(tarballs, options);
+} finally {
+  await Deno.remove(staging, { recursive: true });
 }

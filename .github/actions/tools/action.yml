@@ -3,10 +3,10 @@ description: Installs Node and micromamba, with which .ci/run installs the rest.
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v7
       with:
         # The version with which the rehearsal's counts were stored.
         node-version: 20
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
