@@ -29,8 +29,14 @@ type Support =
   & typeof import("../../support/clusters/operations_page.ts");
 
 const SUPPORT = ["dev_client", "servers", "clusters/machines", "clusters/operations_page"];
-const mode = Deno.env.get("FELIX_DURABLE_FSYNC_MODE");
-const MODE: Record<string, string> = mode ? { FELIX_DURABLE_FSYNC_MODE: mode } : {};
+
+/** The variables of this process that say how brokers fsync. */
+function fsyncEnv(): Record<string, string> {
+  const names = ["FELIX_DURABLE_FSYNC_MODE", "LD_PRELOAD"];
+  return Object.fromEntries(
+    Object.entries(Deno.env.toObject()).filter(([name]) => names.includes(name)),
+  );
+}
 
 /**
  * Starts the servers of the checkout at `root`, whose client this process must have. Returns a
@@ -48,7 +54,7 @@ export async function startFelix(
     const streams = [...new Set(ROWS.flatMap(queueNames))].map((name) => ({ name, durable }));
     const caches = CACHE_NAMES.map((name) => ({ name }));
     const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
-    const options = { durable, catalog, env: durable ? MODE : {} };
+    const options = { durable, catalog, env: durable ? fsyncEnv() : {} };
     const broker = resources.use(await support.DevBroker.start(options));
     return async (name, transport) => {
       const client = resources.use(await support.connectTo(broker, { transport }));
@@ -56,7 +62,7 @@ export async function startFelix(
     };
   }
   const NODE_OPTIONS = `--require ${import.meta.dirname}/count_promises.cjs`;
-  const machines = resources.use(await support.Machines.create({ ...MODE, NODE_OPTIONS }));
+  const machines = resources.use(await support.Machines.create({ ...fsyncEnv(), NODE_OPTIONS }));
   await support.found(machines);
   return async (name, transport) => {
     const client = resources.use(await connect({ ...machines.admin, transport }));

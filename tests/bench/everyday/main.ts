@@ -1,5 +1,5 @@
-// `deno task bench everyday [ROW...] [--beside CHECKOUT] [--smoke]`: callers that await each call,
-// on a new installation's settings, with TLS and fsync; "Felix" uses TCP, "QUIC" the same servers.
+// `deno task bench everyday [ROW...] [--beside CHECKOUT] [--fsync-delay MS]`: callers that await
+// each call, on default settings, with TLS and fsync; "Felix" uses TCP, "QUIC" the same servers.
 // Beside them run Redis, and for three servers Valkey and JetStream on three. `memory` rows have no
 // storage. "Bare" does the same writes and fsyncs with `node:tls` alone, one file a queue.
 // `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers. "Control" is this checkout again, so its
@@ -19,6 +19,7 @@ import { startFelix, startOtherFelix } from "./felix.ts";
 import { oneRedis, replicatedValkey, volatileRedis } from "./redis.ts";
 import { DATA, jobLoad, nothing, queueNames, rateOf, ROWS, SETUPS, VALUE } from "./rows.ts";
 import type { Load, Row, Setup, System } from "./rows.ts";
+import { delayFsyncs } from "./slow_fsync.ts";
 
 const ROOT = `${import.meta.dirname}/../../..`;
 
@@ -124,13 +125,16 @@ async function measure(row: Row, systems: readonly System[], rounds: number, rou
 }
 
 const { rows, trials, smoke, values } = readCommandLine(Deno.args, {
-  usage: "deno task bench everyday [ROW...] [--rounds N] [--beside CHECKOUT] [--smoke]",
+  usage: "deno task bench everyday [ROW...] [--rounds N] [--beside CHECKOUT] " +
+    "[--fsync-delay MS] [--smoke]",
   rows: () => ROWS,
   trials: ["rounds", 5],
   transport: "tcp",
-  options: { beside: { type: "string" } },
+  options: { beside: { type: "string" }, "fsync-delay": { type: "string" } },
 });
 const beside = values["beside"] as string | undefined;
+await using slowDisk = new AsyncDisposableStack();
+if (values["fsync-delay"]) await delayFsyncs(slowDisk, Number(values["fsync-delay"]));
 print("A row is SETUP-KIND-CALLERSxQUEUES. In parentheses: Felix divided by that system.");
 for (const setup of SETUPS) {
   const own = rows.filter((row) => row.setup === setup);
