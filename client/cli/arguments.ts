@@ -34,13 +34,18 @@ export const EXPECT: FlagTable = {
 /** The flag that skips confirmation. */
 export const YES: FlagTable = { yes: { short: "y", summary: "do not ask for confirmation" } };
 
-/** Parses `latest`, `earliest`, an offset, a time or an age. @throws {InvalidArgumentError} */
+/** By so much, a broker's clock may be ahead of this one. */
+const CLOCK_SKEW_MS = 60_000;
+
+/** Parses `latest`, `earliest`, an offset, a past time or an age. @throws {InvalidArgumentError} */
 export function readPosition(text: string, nowMs: number): StartPosition | Date {
   if (text === "latest" || text === "earliest") return text;
   if (/^\d+$/.test(text)) return BigInt(text);
   const forms = `latest, earliest, an offset, ${TIME_FORMS}`;
-  return parseTimeOrAge(text, nowMs) ??
+  const time = parseTimeOrAge(text, nowMs) ??
     usageError(`a position is ${forms}, not ${JSON.stringify(text)}`);
+  if (time.getTime() <= nowMs + CLOCK_SKEW_MS) return time;
+  return usageError(`${text} is in the future: give a past time, or latest to skip all records`);
 }
 
 /** Parses `SHARD:OFFSET` or `SHARD:OFFSET:ATTEMPTS`. @throws {InvalidArgumentError} */

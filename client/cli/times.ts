@@ -11,7 +11,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 };
 
 /** What `parseTimeOrAge` accepts, for error messages. */
-export const TIME_FORMS = "a time with a zone, such as 2030-01-31T09:00Z, " +
+export const TIME_FORMS = "a time with a zone, such as 2026-12-31T18:00Z, " +
   "or an age in s, m, h or d, such as 2h";
 
 /** The Unix milliseconds of a time; `NaN` if it is none. */

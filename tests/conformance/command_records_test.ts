@@ -71,6 +71,7 @@ async function times({ client, felix }: Setting): Promise<void> {
   for (const start of ["sub timed --from", "stream read timed --until", "group seek timed view"]) {
     assertStringIncludes(await refusal(felix, `${start} 2030-01-31T09:00`), "with a zone");
   }
+  assertStringIncludes(await refusal(felix, "group seek timed view 2999-01-01T00:00Z"), "future");
   assertStringIncludes(await refusal(felix, "stream read timed --since 10"), "use --from");
   assertStringIncludes(await refusal(felix, "stream read timed --since 1h --until 2h"), "before");
   assertStringIncludes(await refusal(felix, "stream trim timed 2h --yes"), "is an offset");
@@ -141,10 +142,10 @@ async function refusedImport({ broker }: Setting): Promise<void> {
   const token = await broker.mintToken([`stream.read:stream:${TENANT}/default/*`]);
   const { code, err } = await felixConnectedTo(broker, token)(
     "pub broken --records",
-    '\n{"payload":"a"}',
+    '\n{"payload":"a"}\n{"payload":"b"}\n',
   );
   assertEquals(code, 4);
-  assertMatch(err, /^line 2: .*Stored 0 records/);
+  assertMatch(err, /^line 2: .*any line up to 3\. Stored 0 records/);
 }
 
 async function largeInput({ client, felix }: Setting): Promise<void> {

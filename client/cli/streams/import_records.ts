@@ -96,6 +96,8 @@ class Importer {
     } catch (error) {
       if (error instanceof FelixError && error.outcomeUnknown) {
         error.message += `; lines ${this.nextLine} to ${lastLine} may also have been stored`;
+      } else if (error instanceof FelixError && records.length > 1) {
+        error.message += `; the cause may be any line up to ${lastLine}`;
       }
       throw error;
     }
