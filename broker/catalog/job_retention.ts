@@ -22,13 +22,6 @@ export interface JobRetentionOptions {
   readonly groupsOf: (shard: ShardKey) => ShardGroups | undefined;
 }
 
-/** What a journal's newest checkpoint below `until` says. A truncation changes `cuts`. */
-interface Search {
-  readonly until: number;
-  readonly cuts: number;
-  readonly retentionMs: number | undefined;
-}
-
 /** A journal or a cache can have the key of a stream, but its offsets are its own. */
 function isCompacted(log: SegmentLog): boolean {
   return log.volume !== undefined;
@@ -37,23 +30,11 @@ function isCompacted(log: SegmentLog): boolean {
 /** Installs the retention hooks on `store` that protect unfinished jobs. */
 export function guardJobs(options: JobRetentionOptions): void {
   const { store, after, isReplicated, isCompact, groupsOf } = options;
-  const searches = new WeakMap<SegmentLog, Search>();
-
-  /** The queue's retention time. Only the records since the last search are read. */
-  const retentionMsIn = async (journal: SegmentLog): Promise<number | undefined> => {
-    const { readable, snapshotFile: { cuts } } = journal;
-    const last = searches.get(journal);
-    const known = last?.cuts === cuts ? last : undefined;
-    const checkpoint = await checkpointIn(journal, known?.until);
-    const retentionMs = checkpoint === null ? known?.retentionMs : checkpoint.retention_ms;
-    searches.set(journal, { until: readable, cuts, retentionMs });
-    return retentionMs;
-  };
 
   store.policyOf = async (key, log, policy) => {
     const journal = isCompacted(log) ? null : store.find("groups", key);
     if (journal === null || isCompact(key)) return policy;
-    const retentionMs = await retentionMsIn(journal);
+    const retentionMs = (await checkpointIn(journal))?.retention_ms;
     if (retentionMs === undefined) return policy;
     const maxAgeMicros = Math.min(policy.maxAgeMicros ?? Infinity, 1000 * retentionMs);
     return { ...policy, maxAgeMicros };

@@ -13,6 +13,16 @@ const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 /** The job checkpoint to assume if the journal is partly unreadable; retention deletes nothing. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
+/** The newest checkpoint in a range of a journal. A truncation changes `cuts`. */
+interface Search {
+  readonly base: number;
+  readonly readable: number;
+  readonly cuts: number;
+  readonly checkpoint: Checkpoint | null;
+}
+
+const searches = new WeakMap<SegmentLog, Search>();
+
 /**
  * The lowest offset that retention must spare, from the journal's newest checkpoint; `null` if
  * there is no checkpoint.
@@ -22,12 +32,30 @@ export async function floorIn(journal: SegmentLog): Promise<number | null> {
   return (await checkpointIn(journal))?.floor ?? null;
 }
 
-/** A journal's newest checkpoint from offset `start` on, or `null`. @throws {StorageError} */
-export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Checkpoint | null> {
+/**
+ * A journal's newest checkpoint, or `null`. Every retention pass asks, so only the records since
+ * the last search are read.
+ * @throws {StorageError}
+ */
+export async function checkpointIn(journal: SegmentLog): Promise<Checkpoint | null> {
   // Capture the range before reading. If compaction moves the checkpoint meanwhile, the read then
   // fails instead of silently missing it.
-  const base = Math.max(journal.base, start);
-  const readable = journal.readable;
+  const { base, readable, snapshotFile: { cuts } } = journal;
+  const last = searches.get(journal);
+  const isCurrent = last?.cuts === cuts && last.readable <= readable &&
+    (last.checkpoint === null || last.base === base);
+  const known = isCurrent ? last : { readable: base, checkpoint: null };
+  const checkpoint = await search(journal, Math.max(base, known.readable), readable) ??
+    known.checkpoint;
+  if (checkpoint !== KEEP_ALL) searches.set(journal, { base, readable, cuts, checkpoint });
+  return checkpoint;
+}
+
+async function search(
+  journal: SegmentLog,
+  base: number,
+  readable: number,
+): Promise<Checkpoint | null> {
   for (let until = readable, step = 1; until > base; until -= step) {
     step = Math.min(2 * step, MAX_STEP_RECORDS);
     let newest: Uint8Array | null = null;
