@@ -11,6 +11,7 @@ const REPEAT_MS = 3_600_000;
 /** Returns a check to call every second with a monotonic time. Worker 0 looks at `set-aside/`. */
 export function watchErasure(
   store: LogStore,
+  root: string,
   worker: number,
   log: Logger,
 ): (nowMs: number) => void {
@@ -36,8 +37,9 @@ export function watchErasure(
       asideWarnedMs = nowMs;
       log.warn("the logs in set-aside/ may hold removed data, and are never erased", {
         code: "set_aside_not_erased",
+        directory: `${root}/set-aside`,
         logs,
-        hint: "delete them once their shards are fully replicated",
+        hint: "delete them as docs/operations.md#logs-that-were-set-aside says",
       });
     }
   };

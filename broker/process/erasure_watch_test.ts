@@ -12,8 +12,9 @@ async function watched() {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/d", settings, nowMicros: () => 1, owner: "" });
   const lines: string[] = [];
-  const note = (text: string, fields?: { code: string }) => lines.push(fields?.code ?? text);
-  const check = watchErasure(store, 0, { info: note, warn: note } as never);
+  const note = (text: string, fields?: { code: string; directory?: string }) =>
+    lines.push(fields?.directory ?? fields?.code ?? text);
+  const check = watchErasure(store, "/d", 0, { info: note, warn: note } as never);
   const linesAt = (nowMs: number): string[] => {
     check(nowMs);
     return lines.splice(0);
@@ -37,5 +38,5 @@ Deno.test("logs in set-aside/ are reported every hour", async () => {
   assertEquals(linesAt(0), []);
   await store.setAside("caches", KEY);
   const lines = [1000, 2000, 1000 + HOUR_MS].map(linesAt);
-  assertEquals(lines, [["set_aside_not_erased"], [], ["set_aside_not_erased"]]);
+  assertEquals(lines, [["/d/set-aside"], [], ["/d/set-aside"]]);
 });
