@@ -16,7 +16,8 @@ export const PERMISSIONS: readonly PermissionRow[] = [
   {
     needs: ["stream.read"],
     allows: {
-      "subscribe, replay and read state": "subscribe stream_read offset_for_time state_get",
+      "subscribe, replay, read state, and find the offset of a time":
+        "subscribe stream_read offset_for_time state_get",
     },
   },
   {
