@@ -24,6 +24,8 @@ const SETUP = {
 /** The noise in a figure. Each is less than one leftover for every repetition would add. */
 function noiseOf(name: string, before: number): number {
   if (name.startsWith("buffer bytes")) return 512 * 1024;
+  // Between two compactions, a journal grows by a segment and its index.
+  if (name === "files") return 2;
   if (name === "disk bytes") return 32 * 1024;
   if (/ (read|sent)$/.test(name)) return before / 2 + 1024;
   if (name.includes(" in ")) return N / 2;
