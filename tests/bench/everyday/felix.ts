@@ -21,6 +21,7 @@ import {
   VALUE,
 } from "./rows.ts";
 import type { CacheCalls, Load, Row, Setup, System } from "./rows.ts";
+import { checkDelay, passOnDelay } from "./slow_fsync.ts";
 
 type Support =
   & typeof import("../../support/dev_client.ts")
@@ -30,12 +31,10 @@ type Support =
 
 const SUPPORT = ["dev_client", "servers", "clusters/machines", "clusters/operations_page"];
 
-/** The variables of this process that say how brokers fsync. */
+/** The variable of this process that says how brokers fsync. */
 function fsyncEnv(): Record<string, string> {
-  const names = ["FELIX_DURABLE_FSYNC_MODE", "LD_PRELOAD"];
-  return Object.fromEntries(
-    Object.entries(Deno.env.toObject()).filter(([name]) => names.includes(name)),
-  );
+  const mode = Deno.env.get("FELIX_DURABLE_FSYNC_MODE");
+  return mode === undefined ? {} : { FELIX_DURABLE_FSYNC_MODE: mode };
 }
 
 /**
@@ -47,6 +46,7 @@ export async function startFelix(
   setup: Setup,
   root = new URL("../../../", import.meta.url),
 ): Promise<(name: string, transport: "tcp" | "quic") => Promise<System>> {
+  passOnDelay();
   const modules = SUPPORT.map((name) => import(`${root}tests/support/${name}.ts`));
   const support: Support = Object.assign({}, ...await Promise.all(modules));
   if (setup !== "three") {
@@ -56,6 +56,7 @@ export async function startFelix(
     const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
     const options = { durable, catalog, env: durable ? fsyncEnv() : {} };
     const broker = resources.use(await support.DevBroker.start(options));
+    checkDelay(broker.pid);
     return async (name, transport) => {
       const client = resources.use(await support.connectTo(broker, { transport }));
       return [name, (row) => prepare(client, false, row)];
