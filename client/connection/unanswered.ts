@@ -7,6 +7,7 @@ import { Deque } from "../internal/deque.ts";
 import { errorFromRefusal, type FailureContext } from "../errors/broker_failure.ts";
 import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { Channel } from "./channel.ts";
 import type { Link } from "./connection.ts";
 import { refusalOf } from "./refusal.ts";
@@ -77,8 +78,14 @@ export class Unanswered<C extends PipelinedCall> {
   /** Takes the request with this id. @throws {ProtocolError} there is none */
   take(id: number): C {
     this.#refusedLast = false;
-    const first = this.#calls.peek();
-    if (first !== undefined && first.requestId === id) return this.#calls.shift()!;
+    const call = this.#calls.peek()?.requestId === id ? this.#calls.shift()! : this.#takeLater(id);
+    // A slow `auth` must not make a near broker seem distant for long.
+    const { progress } = this.#channel.carrier.router;
+    if (progress.isDistant) progress.answeredIn(monotonicMs() - call.sentMs);
+    return call;
+  }
+
+  #takeLater(id: number): C {
     const call = [...this.#calls].find((pending) => pending.requestId === id);
     if (call === undefined) throw this.unexpected(`an answer to request ${id}`);
     this.#calls.remove(call);

@@ -33,7 +33,6 @@ import { type ConnectionProgress, SLOW_MS } from "../connection/progress.ts";
 import { lostAnswer, Unanswered } from "../connection/unanswered.ts";
 import type { PipelinedCall } from "../connection/unanswered.ts";
 import { Redirect } from "../routing/ask_leader.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 
@@ -269,8 +268,6 @@ export class GroupStream implements ChannelUser {
   #answer(message: GroupAnswer): void {
     const call = this.#pending.take(Number(message.request_id));
     if (call === this.#lastAdd) this.#lastAdd = null;
-    // A slow `auth` must not make a near broker seem distant for long.
-    if (this.progress.isDistant) this.progress.answeredIn(monotonicMs() - call.sentMs);
     if (message.type === "deno.job_added" && message.clock_ms !== undefined) {
       this.#clock = { sentMs: call.sentMs, brokerMs: Number(message.clock_ms) };
     }

@@ -21,6 +21,8 @@ const REQUEST = /"type":"cache_(get|put|delete)"/g;
 /** The streams of one client. */
 class Tap {
   holdMs = HOLD_MS;
+  /** Delays each `auth`, as a process does that has just started. */
+  authMs = 0;
   /** The kinds of the requests that each stream has carried. */
   readonly #streams: string[][] = [];
   readonly #connections: Connection[] = [];
@@ -54,8 +56,9 @@ class Tap {
     this.#streams.push(carried);
     const write = stream.write.bind(stream);
     stream.write = async (bytes) => {
-      const requests = new TextDecoder().decode(bytes).matchAll(REQUEST);
-      const kinds = Array.from(requests, ([, kind = ""]) => kind);
+      const text = new TextDecoder().decode(bytes);
+      if (this.authMs > 0 && text.includes('"type":"auth"')) await sleep(this.authMs);
+      const kinds = Array.from(text.matchAll(REQUEST), ([, kind = ""]) => kind);
       carried.push(...kinds);
       if (kinds.some((kind) => kind !== "get")) await sleep(this.holdMs);
       return write(bytes);
@@ -65,10 +68,13 @@ class Tap {
 }
 
 /** A client that has read beside a write once, and so has opened its stream for reads. */
-async function start({ path = new Path(2), durable = true, requestTimeoutMs = 30_000 } = {}) {
+async function start(
+  { path = new Path(2), durable = true, requestTimeoutMs = 30_000, authMs = 0 } = {},
+) {
   await using stack = new AsyncDisposableStack();
   const broker = stack.use(await DevBroker.start({ durable }));
   const tap = new Tap();
+  tap.authMs = authMs;
   const transport = tap.wrap(broker.transportOver(path));
   const client = stack.use(await connectTo(broker, { transport, requestTimeoutMs }));
   const cache = client.cache("sessions");
@@ -216,6 +222,15 @@ testInMemory("a distant get leaves the stream of the writes only if they are slo
   tap.holdMs = 0;
   const calls = Promise.all([cache.put("other", "v"), cache.get("k"), cache.put("k", "new")]);
   assertLess(await timeOf(calls), 1.5 * roundTripMs);
+});
+
+testInMemory("a slow auth does not keep a near broker's gets among the writes", async () => {
+  await using scene = await start({ authMs: 20 });
+  const { cache } = scene;
+  await cache.get("k");
+  const put = cache.put("other", "v");
+  assertLess(await timeOf(cache.get("k")), HOLD_MS / 2);
+  await put;
 });
 
 testInMemory("a broker without a disk gets no stream for reads", async () => {
