@@ -326,7 +326,13 @@ export class LogStore {
     await this.#environment.sharedFsync?.release(directory);
     await finishRemoval(this.#environment.disk, directory);
     const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
-    const log = await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
+    const isNew = !this.has(kind, key);
+    const log = await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams")
+      .catch(async (error) => {
+        // A journal that exists but is not open would stop the retention of its stream.
+        if (isNew) await removeLog(this.#environment.disk, directory).catch(() => {});
+        throw error;
+      });
     if (log.erasure !== null) log.erasure.obsoleteBelow = this.#obsoleteBelow.get(directory) ?? 0;
     this.#obsoleteBelow.delete(directory);
     return log;
