@@ -93,6 +93,15 @@ export interface BlockingRecord extends RecordReference {
   readonly heldMs?: number;
 }
 
+/** Options for listing the groups of a stream. */
+export interface ListGroupsOptions extends CallOptions {
+  /**
+   * Waits until every shard has a leader that serves its groups, which needs a durable stream. By
+   * default, a shard without one is omitted.
+   */
+  readonly allShards?: boolean;
+}
+
 /** One shard of one of a stream's groups. */
 export interface StreamGroupShard extends GroupShard {
   /** Name of the group. */

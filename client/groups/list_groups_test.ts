@@ -3,6 +3,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
+import { clusterOf } from "../cli/mirror/client_cluster.ts";
 import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
@@ -55,6 +56,38 @@ test("the groups of a stream are listed in pages", async () => {
   assertEquals(broker.of("extension").length, 2);
   const quick = { timeoutMs: 20_000 };
   await assertRejects(() => client.stream("nobody").groups(quick), NotFoundError);
+});
+
+/** Serves the only shard from the given request on, as a new leader does. */
+function servedFrom(first: number) {
+  let requests = 0;
+  return on("extension", (stream, { request_id }) => {
+    const body = ++requests < first
+      ? { groups: [], shards: [] }
+      : { groups: [entry("b")], shards: [{ shard: 0, tail: 5 }] };
+    stream.send({ type: "extension", name: GROUP_LIST, request_id: request_id!, body });
+  });
+}
+
+test("with allShards, a list waits for a shard that no leader serves", async () => {
+  await using broker = await ScriptedBroker.start(servedFrom(4));
+  await using client = await connectTo(broker);
+  assertEquals(await client.stream("orders").groups(), []);
+  const listed = await client.stream("orders").groups({ allShards: true });
+  assertEquals(listed.map(({ group, committed }) => [group, committed]), [["b", 3n]]);
+});
+
+test("with allShards, a timeout says that a shard is not served", async () => {
+  await using broker = await ScriptedBroker.start(servedFrom(Infinity));
+  await using client = await connectTo(broker);
+  const list = () => client.stream("orders").groups({ allShards: true, timeoutMs: 1000 });
+  await assertRejects(list, Error, "only 0 of the 1 shards");
+});
+
+test("a mirror does not take the groups of a shard without a leader for none", async () => {
+  await using broker = await ScriptedBroker.start(servedFrom(Infinity));
+  await using client = await connectTo(broker);
+  await assertRejects(() => clusterOf(client).stream("orders").groups(), Error, "only 0 of the 1");
 });
 
 test("listing groups fails as unsupported on an older broker", async () => {

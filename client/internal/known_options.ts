@@ -7,6 +7,7 @@ export const NAMESPACE = { namespace: true } as const;
 export const HANDLE = { ...NAMESPACE, create: true } as const;
 export const OWNERS = { ...CALL, namespace: true } as const;
 export const KAFKA_GROUPS = { ...OWNERS, topic: true } as const;
+export const LIST_GROUPS = { ...CALL, allShards: true } as const;
 export const DRAIN = { drainMs: true } as const;
 export const AT_SHARD = { ...CALL, shard: true } as const;
 export const STATE = { ...AT_SHARD, key: true } as const;

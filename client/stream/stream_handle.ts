@@ -5,6 +5,7 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import type {
   BatchGroupHandle,
   GroupHandle,
+  ListGroupsOptions,
   StreamGroupOptions,
   StreamGroupShard,
 } from "../groups/group_types.ts";
@@ -155,7 +156,7 @@ export interface StreamHandle {
    * the token may not consume from are omitted.
    * @throws {UnsupportedError} the broker cannot list groups
    */
-  groups(options?: CallOptions): Promise<StreamGroupShard[]>;
+  groups(options?: ListGroupsOptions): Promise<StreamGroupShard[]>;
   /** Fetches the shard count and key mapping. */
   routing(options?: CallOptions): Promise<StreamRouting>;
 }
@@ -355,8 +356,8 @@ export class FelixStream implements StreamHandle {
     return this.#parts.group(name, options);
   }
 
-  async groups(options: CallOptions = {}): Promise<StreamGroupShard[]> {
-    this.#parts.core.hooks.optionNames.check("groups", options, known.CALL);
+  async groups(options: ListGroupsOptions = {}): Promise<StreamGroupShard[]> {
+    this.#parts.core.hooks.optionNames.check("groups", options, known.LIST_GROUPS);
     return await listGroups(this.#parts, this.#scope.route, options);
   }
 

@@ -167,7 +167,8 @@ function shardOf(stream: StreamHandle, shard: number, signal: AbortSignal): Shar
 async function groupsOf(stream: StreamHandle, signal: AbortSignal): Promise<Group[]> {
   const options = { signal, timeoutMs: ASK_MS };
   const groups: Group[] = [];
-  for (const [name, rows] of Map.groupBy(await stream.groups(options), ({ group }) => group)) {
+  const listed = await stream.groups({ ...options, allShards: true });
+  for (const [name, rows] of Map.groupBy(listed, ({ group }) => group)) {
     // One shard that the group has read is enough to learn its settings.
     const shards = rows.find(({ unread }) => !unread)?.shard ?? 0;
     const { ordered, wholeShard, subjects } = await stream.group(name, { shards }).describe(
