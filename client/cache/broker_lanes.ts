@@ -16,6 +16,8 @@ const KEPT_TOUCH_LANES = 16;
 export class BrokerStreams {
   readonly open: CacheStream[] = [];
   opening: Promise<void> | null = null;
+  /** The earliest time of the next attempt to open a stream that no call needs. */
+  reopenMs = -Infinity;
 
   constructor(readonly purpose: StreamPurpose) {}
 
@@ -29,7 +31,7 @@ export class BrokerStreams {
     return this.open.some(({ delayMs }) => delayMs > SLOW_MS);
   }
 
-  has(stream: SendingStream | undefined): boolean {
+  has(stream: object | undefined): boolean {
     return this.open.some((each) => each === stream);
   }
 }
@@ -70,6 +72,7 @@ export class BrokerLanes {
    * - Only gets are sent here, so none waits for an fsync, and no write is abandoned here.
    * - When a get is sent here, no write of its key is unanswered, apart from an abandoned touch.
    * - No write of its key is sent, on any stream, until that get has settled.
+   * - The gets of a key that are in flight are all here, or none is.
    */
   readonly reads: BrokerStreams = new BrokerStreams("reads");
   readonly lease: BrokerStreams = new BrokerStreams("versioned");

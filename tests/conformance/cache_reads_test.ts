@@ -105,6 +105,12 @@ async function timeOf(call: Promise<unknown>): Promise<number> {
   return performance.now() - startMs;
 }
 
+/** Puts `k` while a get that has just been called is in flight. */
+async function putSoon(cache: CacheHandle): Promise<void> {
+  await sleep(0);
+  await cache.put("k", "new");
+}
+
 testInMemory("a get does not wait for the write of another key", async () => {
   await using scene = await start();
   const { cache } = scene;
@@ -132,11 +138,58 @@ testInMemory("a get does not wait for the abandoned write of another key", async
 testInMemory("no write follows a get onto the stream for reads", async () => {
   await using scene = await start();
   const { cache } = scene;
-  const calls = Promise.all([cache.put("other", "v"), cache.getText("k"), cache.put("k", "new")]);
+  const calls = Promise.all([cache.put("other", "v"), cache.getText("k"), putSoon(cache)]);
   await sleep(10);
   assertLess(await timeOf(cache.get("third")), HOLD_MS / 2);
   assertEquals(await calls, [undefined, "old", undefined]);
   assertEquals(scene.tap.used[1], ["get", "get"]);
+});
+
+testInMemory(
+  "a get and a put of one key that are called together take one round trip",
+  async () => {
+    const roundTripMs = 8;
+    await using scene = await start({ path: new Path(roundTripMs) });
+    const { cache, tap } = scene;
+    tap.holdMs = 0;
+    const calls = Promise.all([cache.put("other", "v"), cache.getText("k"), cache.put("k", "new")]);
+    assertLess(await timeOf(calls), 1.5 * roundTripMs);
+    assertEquals(await calls, [undefined, "old", undefined]);
+  },
+);
+
+testInMemory("a get does not overtake an earlier get of its key", async () => {
+  await using scene = await start();
+  const { cache } = scene;
+  const settled: string[] = [];
+  const own = cache.put("k", "new");
+  await sleep(HOLD_MS / 2);
+  // This get follows the put of its key, and so waits for the other put too.
+  const calls = [cache.put("other", "v"), cache.get("k").then(() => settled.push("first"))];
+  await own;
+  await Promise.all([...calls, cache.get("k").then(() => settled.push("second"))]);
+  assertEquals(settled, ["first", "second"]);
+});
+
+testInMemory("a stream for reads that cannot be opened is tried again after a pause", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  let failures: number | null = null;
+  const get = (): Promise<string> => {
+    if (failures === null) return Promise.resolve(broker.token);
+    return Promise.reject(new Error(`failure ${++failures}`));
+  };
+  const tap = new Tap();
+  const transport = tap.wrap(broker.transportOver(new Path(2)));
+  await using client = await connectTo(broker, { transport, token: { token: get } });
+  const cache = client.cache("sessions");
+  const readBesideWrite = () => Promise.all([cache.put("other", "v"), cache.get("k")]);
+  await cache.put("k", "old");
+  failures = 0;
+  for (let round = 0; round < 30; round++) await readBesideWrite();
+  assertEquals(failures, 1);
+  failures = null;
+  for (let round = 0; round < 60; round++) await readBesideWrite();
+  assertEquals([tap.used.length, client.status.state], [2, "connected"]);
 });
 
 const ABANDONED: Record<string, (cache: CacheHandle) => Promise<unknown>> = {
@@ -187,7 +240,9 @@ testInMemory("a get that is lost on the stream for reads is repeated before a pu
   await using scene = await start();
   const { cache, tap } = scene;
   const other = assertRejects(() => cache.put("other", "v"));
-  const calls = Promise.all([cache.getText("k"), cache.put("k", "new"), cache.getText("k")]);
+  const first = cache.getText("k");
+  await sleep(0);
+  const calls = Promise.all([first, cache.put("k", "new"), cache.getText("k")]);
   await sleep(1);
   tap.cut();
   assertEquals(await calls, ["old", undefined, "new"]);
@@ -241,7 +296,9 @@ testInMemory("a broker without a disk gets no stream for reads", async () => {
 testInMemory("close() waits for a get on the stream for reads and the put behind it", async () => {
   await using scene = await start();
   const { cache, client } = scene;
-  const calls = Promise.all([cache.put("other", "v"), cache.getText("k"), cache.put("k", "new")]);
+  const earlier = [cache.put("other", "v"), cache.getText("k")];
+  await sleep(0);
+  const calls = Promise.all([...earlier, cache.put("k", "new")]);
   await client.close();
   assertEquals(await calls, [undefined, "old", undefined]);
 });
