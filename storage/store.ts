@@ -7,6 +7,7 @@ import { RestingFiles } from "./disk/resting_files.ts";
 import type { Disk, DiskLock } from "./disk/disk.ts";
 import { DiskReserve } from "./disk_reserve.ts";
 import type { ReserveSettings } from "./disk_reserve.ts";
+import { SEGMENT_HEADER_BYTES } from "./format/segment_header.ts";
 import { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 import type { ShardKey } from "./format/shard_directory.ts";
 import { EncodeBuffer } from "./log/encode_buffer.ts";
@@ -27,7 +28,7 @@ import { StorageCounters } from "./log/storage_counters.ts";
 import { InlineSyncPolicy } from "./log/inline_sync_policy.ts";
 import { WriteLoop } from "./log/write_loop.ts";
 import { readBallotAndCommit } from "./log/metadata/generations.ts";
-import { segmentIds } from "./recovery/directory_view.ts";
+import { segmentFileName, segmentIds } from "./recovery/directory_view.ts";
 import { planDirectory } from "./recovery/recover.ts";
 import { ReplicaInventory } from "./replica_inventory.ts";
 import { Scrubber } from "./scrubber.ts";
@@ -257,6 +258,15 @@ export class LogStore {
     return this.#environment.disk.list(this.directoryOf(kind, key)) !== null;
   }
 
+  /** Whether a log on disk may have records. One whose creation has failed has none. */
+  mayHaveRecords(kind: LogKind, key: ShardKey): boolean {
+    const { disk } = this.#environment;
+    const directory = this.directoryOf(kind, key);
+    return segmentIds(disk.list(directory) ?? []).some((id) =>
+      id > 0 || disk.fileSize(`${directory}/${segmentFileName(id)}`)! > SEGMENT_HEADER_BYTES
+    );
+  }
+
   /** Checks every log below the root and returns those that would fail to open. Read-only. */
   async verify(): Promise<UnopenedLog[]> {
     const { disk, settings, plans } = this.#environment;
@@ -326,13 +336,7 @@ export class LogStore {
     await this.#environment.sharedFsync?.release(directory);
     await finishRemoval(this.#environment.disk, directory);
     const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
-    const isNew = !this.has(kind, key);
-    const log = await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams")
-      .catch(async (error) => {
-        // A journal that exists but is not open would stop the retention of its stream.
-        if (isNew) await removeLog(this.#environment.disk, directory).catch(() => {});
-        throw error;
-      });
+    const log = await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
     if (log.erasure !== null) log.erasure.obsoleteBelow = this.#obsoleteBelow.get(directory) ?? 0;
     this.#obsoleteBelow.delete(directory);
     return log;

@@ -1,6 +1,6 @@
-// A store on a full disk.
+// The counters of a store.
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { SimulatedDisk } from "./disk/simulated_disk.ts";
 import { StorageError } from "./storage_error.ts";
 import { LogStore } from "./store.ts";
@@ -34,17 +34,4 @@ Deno.test("writes rejected by a full disk are counted, also when creating a segm
   }
   assertEquals([log.tail, log.segments], [2, 2]);
   await store.close();
-});
-
-Deno.test("a log that a full disk keeps from being created leaves nothing behind", async () => {
-  const key = { tenant: "t1", namespace: "ns", name: "events", shard: 0 };
-  for (let roomBytes = 0;; roomBytes++) {
-    const disk = new SimulatedDisk();
-    const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
-    disk.capacityBytes = roomBytes + disk.paths().reduce((n, at) => n + disk.fileSize(at)!, 0);
-    const log = await store.openLog("groups", key).catch(() => null);
-    assertEquals(store.has("groups", key), log !== null, `with room for ${roomBytes} bytes`);
-    await store.close();
-    if (log !== null) return assert(roomBytes > 0);
-  }
 });

@@ -59,7 +59,7 @@ export function guardJobs(options: JobRetentionOptions): void {
     if (isCompacted(log)) return until;
     await moveBlockingJobs(key, until, maxBytes);
     const journal = store.find("groups", key);
-    if (journal === null && store.has("groups", key)) return 0;
+    if (journal === null && store.mayHaveRecords("groups", key)) return 0;
     const floor = journal && await floorIn(journal);
     // Without a journal checkpoint, a replicated shard retains everything from its first job: a
     // follower may receive job records before the journal entries that track them.

@@ -11,6 +11,8 @@ import { LOGS_ON_DISK } from "./shard_keys.ts";
 export class ShardBackups {
   readonly #shards: ServedShards;
   readonly #store: LogStore;
+  /** By shard, the last step of a restore that is running or waiting. */
+  readonly #steps = new Map<string, Promise<unknown>>();
 
   constructor(shards: ServedShards, store: LogStore) {
     this.#shards = shards;
@@ -70,7 +72,11 @@ export class ShardBackups {
   }
 
   /** Whether none of a shard's logs has ever had a record. */
-  async isEmpty(shard: CatalogShard): Promise<boolean> {
+  isEmpty(shard: CatalogShard): Promise<boolean> {
+    return this.#inTurn(shard, () => this.#isEmpty(shard));
+  }
+
+  async #isEmpty(shard: CatalogShard): Promise<boolean> {
     const store = this.#store;
     for (const kind of LOGS_ON_DISK[shard.kind]) {
       if (store.has(kind, shard) && (await store.openLog(kind, shard)).tail > 0) return false;
@@ -88,11 +94,15 @@ export class ShardBackups {
    * Installs complete logs for a shard. Returns `false` if the shard is served and not empty. For a
    * shard that is not served, this replaces what an earlier attempt installed.
    */
-  async install(shard: CatalogShard, logs: ReadonlyMap<LogKind, IncomingLog>): Promise<boolean> {
+  install(shard: CatalogShard, logs: ReadonlyMap<LogKind, IncomingLog>): Promise<boolean> {
+    return this.#inTurn(shard, () => this.#install(shard, logs));
+  }
+
+  async #install(shard: CatalogShard, logs: ReadonlyMap<LogKind, IncomingLog>): Promise<boolean> {
     const wasServed = this.#shards.isServed(shard);
     if (wasServed) await this.#shards.leave(shard);
     try {
-      if (wasServed && !await this.isEmpty(shard)) return false;
+      if (wasServed && !await this.#isEmpty(shard)) return false;
       const kinds = LOGS_ON_DISK[shard.kind];
       // The layout is recorded in a directory that may be replaced here.
       const layout = this.#store.layoutOf(kinds, shard);
@@ -104,5 +114,16 @@ export class ShardBackups {
     } finally {
       if (wasServed) await this.#shards.place(shard);
     }
+  }
+
+  /** Runs one step at a time on a shard, so that no restore sees or removes half of another. */
+  #inTurn<T>(shard: CatalogShard, step: () => Promise<T>): Promise<T> {
+    const key = this.#store.directoryOf(LOGS_ON_DISK[shard.kind].at(-1)!, shard);
+    const last = this.#steps.get(key) ?? Promise.resolve();
+    const next: Promise<T> = last.then(step, step).finally(() => {
+      if (this.#steps.get(key) === next) this.#steps.delete(key);
+    });
+    this.#steps.set(key, next);
+    return next;
   }
 }
