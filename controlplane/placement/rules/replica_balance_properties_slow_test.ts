@@ -41,6 +41,9 @@ function grown({ old, added, streams, hasZones, maxConcurrentMoves }: Growth): S
     cluster.addStream(size, { replication_factor, ...isBound && { region: "east" } });
   }
   cluster.settle();
+  // A stream that no machine could take has no records yet.
+  const placed = new Set(cluster.assignments.values().map(({ stream }) => stream));
+  for (const name of cluster.sizes.keys()) if (!placed.has(name)) cluster.sizes.set(name, 0);
   added.forEach(add);
   return cluster;
 }
