@@ -3,8 +3,10 @@
 
 import { ConnectionError } from "@felix/client/errors";
 import { encodeRecordBlock, shardForKey } from "@felix/wire";
-import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { poll, sleep } from "../support/poll.ts";
+import { clusterOf } from "../../client/cli/mirror/client_cluster.ts";
+import { Path } from "../support/memory_broker.ts";
 import { testInMemory } from "../support/permissions.ts";
 import { Site } from "../support/stream_mirror.ts";
 
@@ -80,6 +82,40 @@ Deno.test("a stream mirror follows, and reports to a terminal and to Prometheus"
   stop();
   assertEquals((await running).code, 0);
   assertMatch(printed, /^metrics are at 127.0.0.1:9470\n(.*\n)*orders: 1 records copied\n$/);
+});
+
+Deno.test("an interrupted single run fails, so that no script promotes its copy", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  await source.client.stream("orders").publish("a");
+  const onStop = (handler: () => void) => {
+    queueMicrotask(handler);
+    return () => {};
+  };
+  const { code, err } = await target.mirror(ONCE, source, { onStop });
+  assertEquals(code, 1);
+  assertStringIncludes(err, "the copy was interrupted");
+});
+
+Deno.test("a promotion warns of dead letters, and of redriven ones", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  const orders = source.client.stream("orders");
+  await orders.publishBatch(["a", "b"]);
+  await orders.group("audit").ackAll(await orders.group("audit").poll());
+  for (const claim of await orders.group("billing").poll()) await claim.deadLetter();
+  await orders.group("billing").redrive({ shard: 0, offset: 1n });
+  assertEquals(await target.mirror(ONCE, source), QUIET);
+  const { err } = await target.mirror("promote orders -y");
+  assertMatch(err, /^warning: the group billing had dead letters .* \(2\);.*\n$/);
+});
+
+Deno.test("a stream mirror says so if it copies from another namespace", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  source.options = { namespace: "default" };
+  const { err } = await target.mirror("run events --as orders --source prod --once", source);
+  assertStringIncludes(err, "copying from the namespace default into mirrored\n");
 });
 
 Deno.test("a stream mirror stops at a job, and the other streams continue", async () => {
@@ -239,4 +275,16 @@ testInMemory("a single run waits for a target that is briefly unavailable", asyn
   const outcome = await target.mirror(ONCE, source);
   await restarted;
   assertEquals([outcome, await target.texts("orders")], [QUIET, ["a"]]);
+});
+
+testInMemory("the groups of a distant source are read in a few round trips", async () => {
+  const roundTripMs = 100;
+  await using source = await Site.start(ORDERS);
+  const orders = source.client.stream("orders");
+  for (let at = 0; at < 100; at++) await orders.group(`group-${at}`).seek("earliest");
+  const transport = source.broker.transportOver(new Path(roundTripMs));
+  await using distant = await source.connect({ transport });
+  const startMs = performance.now();
+  assertEquals((await clusterOf(distant).stream("orders").groups()).groups.length, 100);
+  assertLess(performance.now() - startMs, 20 * roundTripMs);
 });

@@ -4,6 +4,7 @@
 import type { FelixClient } from "../../client_types.ts";
 import { AuthError, ProtocolError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
+import type { StreamGroupShard } from "../../groups/group_types.ts";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import { publishIf } from "../../publish/publish_if.ts";
 import { type FelixStream, SHARD_ACCESS, type StreamHandle } from "../../stream/stream_handle.ts";
@@ -24,6 +25,8 @@ import type {
 export const STATE_CACHE = "felix-mirrors";
 /** Limits the requests that are repeated anyway, so that an unavailable shard delays no others. */
 const ASK_MS = 5000;
+/** So many groups are described in one round trip. */
+const GROUPS_AT_ONCE = 64;
 /** Names a group and a state key that are read only to see how the broker responds. */
 const PROBE = "felix-mirror-probe";
 const operation = "mirror";
@@ -166,18 +169,28 @@ function shardOf(stream: StreamHandle, shard: number, signal: AbortSignal): Shar
 
 async function groupsOf(stream: StreamHandle, signal: AbortSignal): Promise<Group[]> {
   const options = { signal, timeoutMs: ASK_MS };
-  const groups: Group[] = [];
   const listed = await stream.groups({ ...options, allShards: true });
-  for (const [name, rows] of Map.groupBy(listed, ({ group }) => group)) {
+  const groupOf = async ([name, rows]: [string, StreamGroupShard[]]): Promise<Group> => {
     // One shard that the group has read is enough to learn its settings.
     const shards = rows.find(({ unread }) => !unread)?.shard ?? 0;
     const { ordered, wholeShard, subjects } = await stream.group(name, { shards }).describe(
       options,
     );
     const next = Object.fromEntries(rows.map((row) => [row.shard, Number(row.committed ?? 0)]));
-    groups.push({ name, next, ordered: wholeShard ? "shard" : ordered, subjects });
+    const deadLetters = rows.reduce((sum, row) => sum + deadLettersOf(row), 0);
+    return { name, next, ordered: wholeShard ? "shard" : ordered, subjects, deadLetters };
+  };
+  const waiting = [...Map.groupBy(listed, ({ group }) => group)];
+  const groups: Group[] = [];
+  while (waiting.length > 0) {
+    groups.push(...await Promise.all(waiting.splice(0, GROUPS_AT_ONCE).map(groupOf)));
   }
   return groups;
+}
+
+/** Unfinished records beyond the lag were redriven, and lie before the group's position. */
+function deadLettersOf({ deadLetters, owed, inFlight, lag }: StreamGroupShard): number {
+  return deadLetters + Math.max(0, owed + inFlight - Number(lag));
 }
 
 async function kafkaGroupsOf(

@@ -69,6 +69,8 @@ export interface GroupOffsets {
 export interface Group extends GroupOffsets {
   readonly ordered?: true | "shard" | undefined;
   readonly subjects?: readonly string[] | undefined;
+  /** Its dead letters, with those redriven ones that the counts reveal. They are not copied. */
+  readonly deadLetters?: number | undefined;
 }
 
 /** The groups of a stream that the credential may read. */

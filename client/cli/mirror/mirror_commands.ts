@@ -163,6 +163,13 @@ export function promotionWarnings(state: MirrorState, nowMs: number): string[] {
       `the copy was last complete ${duration(lagMs)} ago; newer records may be missing`,
     );
   }
+  for (const { name, deadLetters = 0 } of state.groups?.groups ?? []) {
+    if (deadLetters === 0) continue;
+    warnings.push(
+      `the group ${name} had dead letters or redriven records in the source (${deadLetters}); ` +
+        "they are not dead letters here, and it may not receive them again",
+    );
+  }
   const note = groupsNote(state);
   return note === null ? warnings : [...warnings, note];
 }

@@ -3,9 +3,11 @@
 // has no position in the target, so a repeated promotion does no harm.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import type { MirrorCluster, MirrorStream, Offsets } from "./cluster.ts";
 import { translate } from "./search.ts";
 import { type Definition, type MirrorState, requireState, updateState } from "./state.ts";
+import { isDefinite } from "./stop.ts";
 
 /** Where a group continues in one shard of the target. */
 export interface GroupStart {
@@ -30,12 +32,20 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
   });
   const target = cluster.stream(name);
   const groups = [];
+  let refusal: unknown;
   for (const group of state.groups?.groups ?? []) {
     const next = await translated(target, state.definition, group.next, state.groups?.readMs);
-    for (const { shard, offset, moved } of await target.startGroup({ ...group, next })) {
-      groups.push({ group: group.name, shard, offset: Number(offset), moved });
+    try {
+      for (const { shard, offset, moved } of await target.startGroup({ ...group, next })) {
+        groups.push({ group: group.name, shard, offset: Number(offset), moved });
+      }
+    } catch (error) {
+      // A group that has other settings in the target must not keep the rest from starting.
+      if (!(error instanceof FelixError) || !isDefinite(error)) throw error;
+      refusal ??= error;
     }
   }
+  if (refusal !== undefined) throw refusal;
   const kafkaGroups = [];
   for (const group of state.groups?.kafkaGroups ?? []) {
     const readMs = state.groups?.kafkaReadMs ?? undefined;

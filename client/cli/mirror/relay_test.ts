@@ -6,7 +6,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { VirtualClock } from "../../../tests/support/virtual_clock.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { toBytes } from "../../internal/bytes.ts";
-import { type MirrorCluster, type SavedValues, SYSTEM_CLOCK } from "./cluster.ts";
+import { type MirrorCluster, type SavedValues, type ShardLog, SYSTEM_CLOCK } from "./cluster.ts";
 import { promote } from "./promotion.ts";
 import { Relay, type RelayOptions } from "./relay.ts";
 import { findState, requireState } from "./state.ts";
@@ -398,6 +398,50 @@ test("rule 9: a relay that may not read the groups erases none", async (world) =
   await world.copy("b");
   assertEquals((await world.status()).groups.length, 1);
   assertMatch(world.log, /^warning: .*`leader` consistency.*\nwarning: .*group\.read\n$/);
+});
+
+test("rule 9: a group that the target refuses keeps no other from starting", async (world) => {
+  world.source.groups = ["audit", "billing"].map((name) => ({ name, next: { 0: 1 } }));
+  await world.copy("a");
+  let starts = 0;
+  world.target.before = (request) => {
+    if (request === "startGroup" && starts++ === 0) throw failure("invalid_request");
+  };
+  await assertRejects(() => promote(world.target, "orders"), FelixError, "invalid_request");
+  assertEquals(world.target.groups.map(({ name }) => name), ["billing"]);
+});
+
+test("a target that was recreated or restored says why it is no mirror", async (world) => {
+  await world.copy("a");
+  world.target.create("orders");
+  await assertRejects(() => promote(world.target, "orders"), FelixError, "recreated or restored");
+});
+
+test("rule 10: pages grow while they are fast, and shrink after a timeout", async (world) => {
+  const sizes: number[] = [];
+  /** The bytes that the link carries in a second, from the third page on. */
+  const rate = 20_000;
+  const source: MirrorCluster = {
+    saved: world.source.saved,
+    stream(name, signal) {
+      const stream = world.source.stream(name, signal);
+      const shard = (index: number): ShardLog => ({
+        ...stream.shard(index),
+        async read(from, limits) {
+          if (limits.maxRecords > 1 && sizes.push(limits.maxBytes / 1024) > 2) {
+            const ms = 1000 * limits.maxBytes / rate;
+            await sleep(Math.min(ms, 30_000));
+            if (ms > 30_000) throw failure("timeout");
+          }
+          return await stream.shard(index).read(from, limits);
+        },
+      });
+      return { ...stream, shard };
+    },
+  };
+  world.from.publish(...Array(3000).fill("x"));
+  assertEquals(await world.run({ source, isOnce: true }), "ok");
+  assertEquals(sizes, [64, 256, 1024, 64, 256, 256]);
 });
 
 test("rule 10: an unavailable shard holds up no other", async (world) => {

@@ -2,6 +2,7 @@
 // (spec/mirror.md). Rule 5: a stream that fails ends no other.
 
 import type { FelixClient } from "../../client_types.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { checkedFilters } from "../../subscribe/subjects.ts";
 import { Call } from "../call.ts";
 import { FlagValues, usageError } from "../flags.ts";
@@ -14,6 +15,17 @@ import { MirrorStoppedError } from "./stop.ts";
 import { metricsPage, showProgress, type Watched } from "./watch.ts";
 
 const NOT_STARTED: Watched = { state: null, copiedRecords: 0 };
+
+/** One run of the command. */
+interface Run {
+  readonly call: Call;
+  readonly connectSource: () => Promise<FelixClient>;
+  /** The name of each source, by the name of its target. */
+  readonly streams: ReadonlyMap<string, string>;
+  readonly selection: Pick<RelayOptions, "subjects" | "without" | "keyToken" | "skipsGaps">;
+  readonly surroundings: Surroundings;
+  readonly watched: Map<string, Watched>;
+}
 
 /** Runs the command. `connectSource` is called only with `--source`. */
 export async function runMirrors(
@@ -39,35 +51,47 @@ export async function runMirrors(
   await using _metrics = await serveMetrics(call, watched, surroundings);
   const forget = host.onStop?.(() => stopped.abort());
   try {
-    await using targetClient = await whenReachable(named("target", surroundings), () => {
-      // A single run has no second try, and must wait for what it has just created to be served.
-      return call.connect(surroundings.isOnce ? { reconnect: {} } : {});
-    });
-    if (targetClient === null) return;
-    const target = clusterOf(targetClient);
-    await using sourceClient = flags.has("source")
-      ? await whenReachable(named("source", surroundings), () => {
-        return connectUnlessPromoted(target, [...streams.keys()], connectSource);
-      })
-      : null;
-    if (stopped.signal.aborted) return;
-    if (sourceClient === null && flags.has("source")) {
-      return streams.keys().forEach((name) => named(name, surroundings).log(PROMOTED));
-    }
-    const source = sourceClient === null ? target : clusterOf(sourceClient);
-    const running = [...streams].map(([targetStream, sourceStream]) => {
-      const ends = { source, target, sourceStream, targetStream };
-      return runRelay(
-        call,
-        { ...named(targetStream, surroundings), ...selection, ...ends },
-        watched,
-      );
-    });
-    const failed = (await Promise.allSettled(running)).find((each) => each.status === "rejected");
-    if (failed !== undefined) throw failed.reason;
+    await runRelays({ call, connectSource, streams, selection, surroundings, watched });
   } finally {
     forget?.();
   }
+  if (surroundings.isOnce && stopped.signal.aborted) {
+    // A script must not take this for a complete copy, and promote it.
+    const message = "the copy was interrupted, and may be incomplete; run the command again";
+    throw new FelixError("mirror_interrupted", { message, operation: "mirror" });
+  }
+}
+
+async function runRelays(run: Run): Promise<void> {
+  const { call, call: { flags }, connectSource, streams, selection, surroundings, watched } = run;
+  await using targetClient = await whenReachable(named("target", surroundings), () => {
+    // A single run has no second try, and must wait for what it has just created to be served.
+    return call.connect(surroundings.isOnce ? { reconnect: {} } : {});
+  });
+  if (targetClient === null) return;
+  const target = clusterOf(targetClient);
+  await using sourceClient = flags.has("source")
+    ? await whenReachable(named("source", surroundings), () => {
+      return connectUnlessPromoted(target, [...streams.keys()], connectSource);
+    })
+    : null;
+  if (surroundings.signal.aborted) return;
+  if (sourceClient === null && flags.has("source")) {
+    return streams.keys().forEach((name) => named(name, surroundings).log(PROMOTED));
+  }
+  const source = sourceClient === null ? target : clusterOf(sourceClient);
+  const [from, to] = [namespaceOf(sourceClient ?? targetClient), namespaceOf(targetClient)];
+  if (from !== to) surroundings.log(`copying from the namespace ${from} into ${to}`);
+  const running = [...streams].map(([targetStream, sourceStream]) => {
+    const ends = { source, target, sourceStream, targetStream };
+    return runRelay(
+      call,
+      { ...named(targetStream, surroundings), ...selection, ...ends },
+      watched,
+    );
+  });
+  const failed = (await Promise.allSettled(running)).find((each) => each.status === "rejected");
+  if (failed !== undefined) throw failed.reason;
 }
 
 /** A client of the source; `null` if that is gone and every mirror was promoted. */
@@ -111,6 +135,10 @@ async function runRelay(
   }
 }
 
+function namespaceOf(client: FelixClient): string {
+  return client.stream("any").namespace;
+}
+
 /** `surroundings` with `name` before each line of the log. */
 function named(name: string, surroundings: Surroundings): Surroundings {
   return { ...surroundings, log: (line) => surroundings.log(`${name}: ${line}`) };
@@ -141,11 +169,16 @@ function keyTokenOf(text: string | undefined): number | undefined {
   return usageError("--route-by takes `subject`, or the number of one of its tokens, from 1");
 }
 
-/** The call with only the source's context, so that no setting of the target applies to it. */
+/** The call with the source's context, to which no address or credential of the target applies. */
 export function sourceCall({ host, args, flags }: Call): Call {
   const { HOME, XDG_CONFIG_HOME, FELIX_CLI_CONFIG } = host.environment;
   const environment = { HOME, XDG_CONFIG_HOME, FELIX_CLI_CONFIG };
-  const names = { source: "context", config: "config", transport: "transport" };
+  const names = {
+    source: "context",
+    config: "config",
+    transport: "transport",
+    namespace: "namespace",
+  };
   const values = Object.entries(names).flatMap(([given, name]) => {
     return flags.all(given).map((value) => [name, value] as const);
   });

@@ -26,6 +26,8 @@ const ONCE_ATTEMPTS = 3;
 /** Rule 10: the shards of a stream share this much memory for their pages, without taking turns. */
 const PAGES_BYTES = 8 * 1024 * 1024;
 const MIN_PAGE_BYTES = 64 * 1024;
+/** Pages grow by this factor while one is copied in this time, which is far below the timeout. */
+const GROWTH = { factor: 4, withinMs: 4000 };
 /** A page has at most one record for each of so many bytes, since an empty record costs memory. */
 const RECORD_BYTES = 256;
 
@@ -73,6 +75,8 @@ export class ShardCopy {
   /** The codes of the failures since the last page that was copied. */
   readonly #failures = new Set<string>();
   #attempts = 0;
+  /** Starts small, also after a failure, because many streams may share a slow link. */
+  #pageBytes = MIN_PAGE_BYTES;
 
   constructor(options: ShardCopyOptions) {
     this.#options = options;
@@ -283,16 +287,19 @@ export class ShardCopy {
     const lastMs = timeOf(copies.last);
     const completeMs = isAtEnd ? askedMs : lastMs && Math.min(lastMs, askedMs);
     this.#note({ position, completeMs });
+    if (!isAtEnd && clock.nowMs() - askedMs < GROWTH.withinMs) {
+      const maxBytes = Math.max(MIN_PAGE_BYTES, Math.floor(PAGES_BYTES / definition.shards));
+      this.#pageBytes = Math.min(maxBytes, GROWTH.factor * this.#pageBytes);
+    }
     if (copies.stop !== null) throw copies.stop;
     return position;
   }
 
   #limits(): PageLimits {
-    const { shards, subjects } = this.#options.definition;
-    const maxBytes = Math.max(MIN_PAGE_BYTES, Math.floor(PAGES_BYTES / shards));
+    const { subjects } = this.#options.definition;
     return {
-      maxBytes,
-      maxRecords: Math.floor(maxBytes / RECORD_BYTES),
+      maxBytes: this.#pageBytes,
+      maxRecords: Math.floor(this.#pageBytes / RECORD_BYTES),
       end: this.#lastGoal?.end,
       subjects: subjects.length > 0 ? subjects : undefined,
     };
@@ -357,6 +364,7 @@ export class ShardCopy {
   async #pauseAfter(error: FelixError): Promise<void> {
     const { isOnce, log } = this.#options;
     this.#attempts++;
+    this.#pageBytes = MIN_PAGE_BYTES;
     if (isOnce && this.#attempts >= ONCE_ATTEMPTS) throw error;
     if (!this.#failures.has(error.code)) log(failureText(error));
     this.#failures.add(error.code);

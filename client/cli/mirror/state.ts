@@ -224,7 +224,10 @@ export async function isPromoted(cluster: MirrorCluster, name: string): Promise<
 export async function requireState(cluster: MirrorCluster, name: string): Promise<MirrorState> {
   const state = await findState(cluster, name);
   if (state !== null) return state;
-  const message = `${name} is not a stream mirror in this cluster; name the target and its ` +
-    "cluster, or list the mirrors with `felix mirror show`";
+  const message = await readState(cluster.saved, name) === null
+    ? `${name} is not a stream mirror in this cluster; name the target and its cluster, or list ` +
+      "the mirrors with `felix mirror show`"
+    : `${name} is not a stream mirror any longer, because it was deleted, recreated or restored; ` +
+      "run a relay to make it one again, or start its groups with `felix group seek`";
   throw new NotFoundError({ message, operation: "mirror" });
 }

@@ -73,13 +73,19 @@ Deno.test("`show` has the age of each group's position, and escapes names", () =
   assertStringIncludes(text, "\ng\\n    felix   2s  0:4\ng\\n    kafka   8s  0:4\n");
 });
 
-Deno.test("no variable or flag of the target applies to the source", () => {
+Deno.test("no address or credential of the target applies to the source", () => {
   const host = { environment: { FELIX_AUTH_TOKEN: "t", HOME: "/h" } } as unknown as CommandHost;
-  const given = { source: "prod", context: "standby", token: "t", transport: "tcp" };
+  const given = {
+    source: "prod",
+    context: "standby",
+    token: "t",
+    transport: "tcp",
+    namespace: "n",
+  };
   const { flags, host: own } = sourceCall(
     new Call(host, [], new FlagValues(Object.entries(given))),
   );
-  const names = ["context", "token", "transport"];
-  assertEquals(names.map((name) => flags.text(name)), ["prod", undefined, "tcp"]);
+  const names = ["context", "token", "transport", "namespace"];
+  assertEquals(names.map((name) => flags.text(name)), ["prod", undefined, "tcp", "n"]);
   assertEquals([own.environment["FELIX_AUTH_TOKEN"], own.environment["HOME"]], [undefined, "/h"]);
 });
