@@ -335,7 +335,8 @@ async function blockedGroup({ tab, client }: Setting): Promise<void> {
   await tab.sees(MARKUP, tab.row("orders.7"));
   const error = tab.row("orders.7").getByText(MARKUP);
   assert(await error.evaluate((cell) => cell.scrollWidth <= cell.clientWidth), "it is not cut");
-  await tab.sees(/oldest waiting record: \d+ m?s$/);
+  await tab.click("Show the age of the oldest unfinished record");
+  await tab.sees(/oldest unfinished record: \d+ m?s$/);
   await tab.audit();
 }
 

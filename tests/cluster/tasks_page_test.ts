@@ -24,7 +24,7 @@ Deno.test("the everyday tasks work as typed", async () => {
 
   await typeNext();
   assertMatch(await typeNext(), /placed/);
-  assertMatch(await typeNext(), /LAG.*OLDEST_WAITING/);
+  assertMatch(await typeNext(), /LAG.*OLDEST_UNFINISHED/);
   await typeNext();
   assertMatch(await machines.felix("stream read imported --json"), /orders\.7\.placed/);
 

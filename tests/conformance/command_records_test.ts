@@ -160,7 +160,7 @@ async function largeInput({ client, felix }: Setting): Promise<void> {
   assertEquals(await printed(felix, "pub large --records", input()), "published 2 records\n");
 }
 
-async function oldestWaiting({ broker, client, felix }: Setting): Promise<void> {
+async function oldestUnfinished({ broker, client, felix }: Setting): Promise<void> {
   const stream = client.stream("lagging");
   await printed(felix, "group create lagging all");
   await printed(felix, "group create lagging some --subject b");
@@ -168,25 +168,29 @@ async function oldestWaiting({ broker, client, felix }: Setting): Promise<void> 
   await sleep(200);
   await stream.publish("second", { shard: 0, subject: "b" });
   const shardsOf = async (group: string, as = felix) =>
-    JSON.parse(await printed(as, `group show lagging ${group} --json`)).shards;
+    JSON.parse(await printed(as, `group show lagging ${group} --age --json`)).shards;
   const showsAgeOf = async (group: string, record: StoredRecord | undefined): Promise<void> => {
     assert(record?.time);
     const minMs = Date.now() - record.time.getTime();
     const [busy, idle] = await shardsOf(group);
     const maxMs = Date.now() - record.time.getTime();
-    const ageMs = busy.oldest_waiting_ms ?? NaN;
+    const ageMs = busy.oldest_unfinished_ms ?? NaN;
     assert(ageMs >= minMs && ageMs <= maxMs, `${group}: ${ageMs}, not ${minMs} to ${maxMs}`);
-    assertEquals(idle.oldest_waiting_ms, null);
+    assertEquals(idle.oldest_unfinished_ms, null);
   };
   const [first, second] = (await stream.read({ shard: 0 })).records;
   await showsAgeOf("all", first);
   await showsAgeOf("some", second);
-  assertMatch(await printed(felix, "group show lagging all"), / OLDEST_WAITING\n.*s\n.* -\n$/);
+  assertMatch(
+    await printed(felix, "group show lagging all --age"),
+    / OLDEST_UNFINISHED\n.*s\n.* -\n$/,
+  );
+  assertMatch(await printed(felix, "group show lagging all"), / ATTEMPTS\n/);
   assertMatch(await printed(felix, "group list lagging"), / ATTEMPTS\n/);
 
   const token = await broker.mintToken([`group.read:stream:${TENANT}/default/*`]);
   const [unread] = await shardsOf("all", felixConnectedTo(broker, token));
-  assertEquals([unread.lag, unread.oldest_waiting_ms], [2, null]);
+  assertEquals([unread.lag, unread.oldest_unfinished_ms], [2, null]);
 
   await printed(felix, "stream trim lagging 1 --shard 0 --yes");
   await showsAgeOf("all", second);
@@ -218,7 +222,7 @@ Deno.test("commands on records", async (test) => {
     "an import stores the lines before a bad one, and names it": badLines,
     "an import that the broker refuses keeps its exit code": refusedImport,
     "an import stores while it reads, and takes the longest lines": largeInput,
-    "group show has the age of the oldest waiting record, if it may read": oldestWaiting,
+    "group show has the age of the oldest unfinished record, if it may read": oldestUnfinished,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, felix: felixConnectedTo(broker) }));

@@ -11,7 +11,7 @@ import type { Command } from "../command.ts";
 import { duration, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { kafkaGroupObject, kafkaGroupsOf, kafkaPartitionTable } from "./kafka_groups.ts";
-import { oldestWaiting } from "./oldest_waiting.ts";
+import { oldestUnfinished } from "./oldest_unfinished.ts";
 
 /**
  * A group's state on one shard. Claim age and attempts are absent if the broker lacks the extension
@@ -103,16 +103,16 @@ export async function checkExists(
   throw new NotFoundError({ message, operation: "group.describe" });
 }
 
-/** The age of each shard's oldest waiting record. A failed read does not fail the command. */
-async function waitingAgesMs(
+/** The age of each shard's oldest unfinished record. A failed read does not fail the command. */
+async function unfinishedAgesMs(
   call: Call,
   client: FelixClient,
   stream: string,
   description: GroupDescription,
 ): Promise<Map<number, number>> {
-  const { times, error } = await oldestWaiting(client.stream(stream), description);
+  const { times, error } = await oldestUnfinished(client.stream(stream), description);
   if (error !== null && error.code !== "forbidden" && !(error instanceof UnsupportedError)) {
-    call.host.err(`warning: OLDEST_WAITING is incomplete: ${visible(error.message)}\n`);
+    call.host.err(`warning: OLDEST_UNFINISHED is incomplete: ${visible(error.message)}\n`);
   }
   const nowMs = Date.now();
   // The broker's clock may be ahead of this one.
@@ -131,10 +131,13 @@ async function describe(call: Call): Promise<void> {
   });
   const blocked = shards.reduce((sum, shard) => sum + (shard.blocked ?? 0), 0);
   const blocking = shards.flatMap((shard) => shard.blocking ?? []);
-  const agesMs = await waitingAgesMs(call, client, stream, { shards, ...settings });
+  const agesMs = call.flags.has("age")
+    ? await unfinishedAgesMs(call, client, stream, { shards, ...settings })
+    : null;
   let text = table(
-    [...HEAD, "OLDEST_WAITING"],
+    agesMs === null ? HEAD : [...HEAD, "OLDEST_UNFINISHED"],
     states.map((state) => {
+      if (agesMs === null) return rowOf(state);
       const ageMs = agesMs.get(state.shard);
       return [...rowOf(state), ageMs === undefined ? "-" : duration(ageMs)];
     }),
@@ -169,7 +172,8 @@ async function describe(call: Call): Promise<void> {
   }
   const failed = blocked > 0 && { blocked, blocking };
   const objects = states.map((state) => {
-    return { ...objectOf(state), oldest_waiting_ms: agesMs.get(state.shard) ?? null };
+    const age = agesMs && { oldest_unfinished_ms: agesMs.get(state.shard) ?? null };
+    return { ...objectOf(state), ...age };
   });
   call.print({ group: name, ...settings, shards: objects, ...failed }, text);
 }
@@ -196,9 +200,12 @@ export const GROUP_STATE_COMMANDS: readonly Command[] = [
     name: "group show",
     aliases: ["group describe"],
     takes: "STREAM GROUP",
-    summary: "show a group's position, lag and its age by shard, its settings and failing records",
-    flags: SHARD,
-    examples: ["group show events billing"],
+    summary: "show a group's position and lag by shard, its settings and failing records",
+    flags: {
+      ...SHARD,
+      age: { summary: "also read each shard's oldest unfinished record, and show its age" },
+    },
+    examples: ["group show events billing", "group show events billing --age"],
     run: describe,
   },
 ];

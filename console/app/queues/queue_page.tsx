@@ -15,7 +15,7 @@ import { Loaded } from "../ui/states.tsx";
 import { groupsOf } from "./groups.ts";
 import { AddJob } from "./job_actions.tsx";
 import { Jobs } from "./jobs.tsx";
-import { OldestWaiting } from "./oldest_waiting.tsx";
+import { OldestUnfinished } from "./oldest_unfinished.tsx";
 import { Ordering } from "./ordering.tsx";
 import { countCompleted, type Queue, queueIn } from "./queue.ts";
 import { GroupRates } from "./rates.ts";
@@ -108,7 +108,7 @@ export function QueuePage(
           }}
         />
       </Heading>
-      {state.data && <OldestWaiting queue={queue} />}
+      {state.data && <OldestUnfinished queue={queue} />}
       {state.data && <Ordering queue={queue} />}
       {state.data && <Rates queue={queue} />}
       <Loaded query={state}>

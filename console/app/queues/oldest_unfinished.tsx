@@ -1,9 +1,10 @@
 // The age of a group's oldest unfinished record. It costs a read of each shard that has a lag, so
-// only the group's own page shows it.
+// it is shown only on request.
 
 import type { GroupDescription, StreamHandle } from "@felix/client";
 import { CursorError } from "@felix/client/errors";
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
 import { diagnose } from "../ui/diagnosis.ts";
 import { duration } from "../ui/format.ts";
@@ -14,7 +15,7 @@ const REFRESH_MS = 10_000;
 /** A search for a filter's first match ends after half of this time. */
 const READ_TIMEOUT_MS = 5000;
 
-/** The earliest append time among the shards' first waiting records; `Infinity` without any. */
+/** The earliest append time among the shards' first unfinished records; `Infinity` without any. */
 async function oldestTimeMs(
   stream: StreamHandle,
   { shards, subjects }: GroupDescription,
@@ -33,8 +34,21 @@ async function oldestTimeMs(
   return oldestMs;
 }
 
-/** One line with the age, or a dash if no record waits or the age is unknown. */
-export function OldestWaiting({ queue }: { queue: Queue }): JSX.Element {
+/** A button that is replaced by the age. */
+export function OldestUnfinished({ queue }: { queue: Queue }): JSX.Element {
+  const [isShown, setShown] = useState(false);
+  if (isShown) return <Age queue={queue} />;
+  return (
+    <p>
+      <button type="button" onClick={() => setShown(true)}>
+        Show the age of the oldest unfinished record
+      </button>
+    </p>
+  );
+}
+
+/** One line with the age, or a dash if all records are finished or the age is unknown. */
+function Age({ queue }: { queue: Queue }): JSX.Element {
   const { data } = useScope();
   const load = async (): Promise<number | "forbidden"> => {
     const description = await (await queue.groupHandle()).describe();
@@ -50,7 +64,7 @@ export function OldestWaiting({ queue }: { queue: Queue }): JSX.Element {
   const reason = timeMs === "forbidden" ? "It needs the permission stream.read" : error?.message;
   return (
     <p title={reason}>
-      <span class="muted">Age of the oldest waiting record:</span>{" "}
+      <span class="muted">Age of the oldest unfinished record:</span>{" "}
       {isKnown ? duration(Math.max(0, Date.now() - timeMs)) : "–"}
     </p>
   );

@@ -1,5 +1,5 @@
-// Finds when a group's oldest unfinished record was appended, for `felix group show`.
-// Rule: it reads one record of each shard that has a lag, so lists do not call it.
+// Finds when a group's oldest unfinished record was appended, for `felix group show --age`.
+// Rule: it reads one record of each shard that has a lag, so it runs only on request.
 
 import { CursorError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -12,7 +12,7 @@ const PARALLEL_READS = 8;
 const READ_TIMEOUT_MS = 5000;
 
 /** The append times of a group's oldest unfinished records. */
-export interface OldestWaiting {
+export interface OldestUnfinished {
   /** The time for each shard in which such a record was found. */
   readonly times: ReadonlyMap<number, Date>;
   /** Why shards may be missing; its code is `forbidden` without the permission `stream.read`. */
@@ -20,10 +20,10 @@ export interface OldestWaiting {
 }
 
 /** Reads the first record at or after the group's position that matches its filter, by shard. */
-export async function oldestWaiting(
+export async function oldestUnfinished(
   stream: Pick<StreamHandle, "read">,
   { shards, subjects }: GroupDescription,
-): Promise<OldestWaiting> {
+): Promise<OldestUnfinished> {
   const times = new Map<number, Date>();
   let error: FelixError | null = null;
   const left = shards.filter(({ lag }) => lag > 0n);
