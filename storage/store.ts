@@ -262,6 +262,8 @@ export class LogStore {
   mayHaveRecords(kind: LogKind, key: ShardKey): boolean {
     const { disk } = this.#environment;
     const directory = this.directoryOf(kind, key);
+    // After a power loss, the records of a deferred log may be only in the shared fsync file.
+    if (this.#deferred.has(directory)) return true;
     return segmentIds(disk.list(directory) ?? []).some((id) =>
       id > 0 || disk.fileSize(`${directory}/${segmentFileName(id)}`)! > SEGMENT_HEADER_BYTES
     );

@@ -72,7 +72,7 @@ export class BrokerLanes {
    * - Only gets are sent here, so none waits for an fsync, and no write is abandoned here.
    * - When a get is sent here, no write of its key is unanswered, apart from an abandoned touch.
    * - No write of its key is sent, on any stream, until that get has settled.
-   * - The gets of a key that are in flight are all here, or none is.
+   * - The gets of a key that are in flight are all here, or none is, except during a slow transfer.
    */
   readonly reads: BrokerStreams = new BrokerStreams("reads");
   readonly lease: BrokerStreams = new BrokerStreams("versioned");

@@ -262,6 +262,16 @@ testInMemory("a download on the stream for reads does not delay later gets", asy
   await Promise.all([moving, put]);
 });
 
+testInMemory("a key's gets do not follow one that a download delays", async () => {
+  await using scene = await start({ path: new Path(2, 2 * MEGABIT) });
+  const { cache } = scene;
+  await scene.storeLarge();
+  const moving = Promise.all([cache.put("other", "v"), cache.get("large"), cache.get("k")]);
+  await sleep(1000);
+  assertLess(await timeOf(cache.get("k")), 1000);
+  await moving;
+});
+
 testInMemory("a distant get leaves the stream of the writes only if they are slow", async () => {
   const roundTripMs = 200;
   await using scene = await start({ path: new Path(roundTripMs) });

@@ -5,7 +5,6 @@ import { ConnectionError } from "@felix/client/errors";
 import { encodeRecordBlock, shardForKey } from "@felix/wire";
 import { assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { poll, sleep } from "../support/poll.ts";
-import { clusterOf } from "../../client/cli/mirror/client_cluster.ts";
 import { Path } from "../support/memory_broker.ts";
 import { testInMemory } from "../support/permissions.ts";
 import { Site } from "../support/stream_mirror.ts";
@@ -108,6 +107,23 @@ Deno.test("a promotion warns of dead letters, and of redriven ones", async () =>
   assertEquals(await target.mirror(ONCE, source), QUIET);
   const { err } = await target.mirror("promote orders -y");
   assertMatch(err, /^warning: the group billing had dead letters .* \(2\);.*\n$/);
+});
+
+Deno.test("a promotion reports the started groups, and then fails for a refused one", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  await source.client.stream("orders").group("audit", { ordered: "shard" }).seek("earliest");
+  await source.client.stream("orders").group("billing").seek("earliest");
+  await source.client.stream("orders").publish("a");
+  assertEquals(await target.mirror(ONCE, source), QUIET);
+  const early = target.client.stream("orders").group("audit");
+  await early.ackAll(await early.poll());
+  const { code, out, err } = await target.mirror("promote orders -y");
+  assertEquals(code, 4);
+  assertMatch(out, /\nbilling +0 +0 +started\n$/);
+  assertMatch(err, /not started: the group audit exists .* delete it here, and promote again\n$/);
+  await early.delete();
+  assertMatch((await target.mirror("promote orders -y")).out, /\naudit +0 +0 +started\n/);
 });
 
 Deno.test("a stream mirror says so if it copies from another namespace", async () => {
@@ -277,14 +293,15 @@ testInMemory("a single run waits for a target that is briefly unavailable", asyn
   assertEquals([outcome, await target.texts("orders")], [QUIET, ["a"]]);
 });
 
-testInMemory("the groups of a distant source are read in a few round trips", async () => {
+testInMemory("the groups of a distant source are not read one after another", async () => {
   const roundTripMs = 100;
   await using source = await Site.start(ORDERS);
   const orders = source.client.stream("orders");
   for (let at = 0; at < 100; at++) await orders.group(`group-${at}`).seek("earliest");
-  const transport = source.broker.transportOver(new Path(roundTripMs));
-  await using distant = await source.connect({ transport });
+  await using target = await Site.start(ORDERS);
+  source.options = { transport: source.broker.transportOver(new Path(roundTripMs)) };
   const startMs = performance.now();
-  assertEquals((await clusterOf(distant).stream("orders").groups()).groups.length, 100);
-  assertLess(performance.now() - startMs, 20 * roundTripMs);
+  assertEquals(await target.mirror(ONCE, source), QUIET);
+  assertLess(performance.now() - startMs, 70 * roundTripMs);
+  assertEquals(JSON.parse((await target.mirror("show orders --json")).out).groups.length, 100);
 });

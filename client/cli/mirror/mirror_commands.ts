@@ -122,7 +122,7 @@ async function promoteMirror(call: Call): Promise<void> {
   const cluster = clusterOf(client);
   await requireState(cluster, stream);
   call.confirm(`End the stream mirror ${stream} permanently?`);
-  const { state, groups, kafkaGroups } = await promote(cluster, stream).catch(async (error) => {
+  const promotion = await promote(cluster, stream).catch(async (error) => {
     const saved = await findState(cluster, stream).catch(() => null);
     if (saved?.isPromoted && !call.json) {
       call.host.err(
@@ -132,6 +132,7 @@ async function promoteMirror(call: Call): Promise<void> {
     }
     throw error;
   });
+  const { state, groups, kafkaGroups, refusals } = promotion;
   const rows = [
     ...groups.map(({ group, shard, offset, moved }) => {
       return [group, `${shard}`, `${offset}`, moved ? "started" : "kept its position"];
@@ -144,8 +145,13 @@ async function promoteMirror(call: Call): Promise<void> {
   const text = rows.length === 0 ? "" : table(["GROUP", "SHARD", "OFFSET", "RESULT"], rows);
   const title = `${visible(stream)} is promoted\n`;
   call.print({ stream, groups, kafkaGroups, warnings }, title + text);
-  if (call.json) return;
-  for (const warning of warnings) call.host.err(`warning: ${visible(warning)}\n`);
+  for (const warning of call.json ? [] : warnings) call.host.err(`warning: ${visible(warning)}\n`);
+  const [refusal] = refusals;
+  if (refusal === undefined) return;
+  refusal.message =
+    `groups were not started: ${refusals.map(({ message }) => message).join("; ")}` +
+    ". For a group to continue where the source's was, delete it here, and promote again";
+  throw refusal;
 }
 
 /** What the promoted stream lacks, or may lack. */

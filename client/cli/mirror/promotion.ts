@@ -22,6 +22,8 @@ export interface Promotion {
   readonly groups: readonly (GroupStart & { readonly moved: boolean })[];
   /** The offsets for Kafka's tools to set. */
   readonly kafkaGroups: readonly GroupStart[];
+  /** Why groups were not started. */
+  readonly refusals: readonly FelixError[];
 }
 
 /** Promotes the mirror whose target is `name`. @throws {NotFoundError} */
@@ -32,7 +34,7 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
   });
   const target = cluster.stream(name);
   const groups = [];
-  let refusal: unknown;
+  const refusals: FelixError[] = [];
   for (const group of state.groups?.groups ?? []) {
     const next = await translated(target, state.definition, group.next, state.groups?.readMs);
     try {
@@ -42,10 +44,9 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
     } catch (error) {
       // A group that has other settings in the target must not keep the rest from starting.
       if (!(error instanceof FelixError) || !isDefinite(error)) throw error;
-      refusal ??= error;
+      refusals.push(error);
     }
   }
-  if (refusal !== undefined) throw refusal;
   const kafkaGroups = [];
   for (const group of state.groups?.kafkaGroups ?? []) {
     const readMs = state.groups?.kafkaReadMs ?? undefined;
@@ -54,7 +55,7 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
       kafkaGroups.push({ group: group.name, shard: Number(shard), offset });
     }
   }
-  return { state, groups, kafkaGroups };
+  return { state, groups, kafkaGroups, refusals };
 }
 
 /**

@@ -407,7 +407,7 @@ test("rule 9: a group that the target refuses keeps no other from starting", asy
   world.target.before = (request) => {
     if (request === "startGroup" && starts++ === 0) throw failure("invalid_request");
   };
-  await assertRejects(() => promote(world.target, "orders"), FelixError, "invalid_request");
+  assertEquals((await promote(world.target, "orders")).refusals.length, 1);
   assertEquals(world.target.groups.map(({ name }) => name), ["billing"]);
 });
 
