@@ -15,6 +15,8 @@ import {
   printedLink,
 } from "./console_tab.ts";
 
+const SHOW_AGE = "Show the age of the oldest unfinished record";
+
 interface Setting {
   readonly broker: DevBroker;
   readonly client: FelixClient;
@@ -299,7 +301,7 @@ async function viewer({ broker, browser, tab: { page } }: Setting): Promise<void
     "caches": "sessions",
     "caches/sessions": "k0",
   };
-  const reading = ["Open", "Find", "Newest", "Newer", "Older", "Previous", "Next"];
+  const reading = ["Open", "Find", "Newest", "Newer", "Older", "Previous", "Next", SHOW_AGE];
   for (const [path, text] of Object.entries(views)) {
     await tab.go(path);
     await tab.sees(text);
@@ -335,7 +337,7 @@ async function blockedGroup({ tab, client }: Setting): Promise<void> {
   await tab.sees(MARKUP, tab.row("orders.7"));
   const error = tab.row("orders.7").getByText(MARKUP);
   assert(await error.evaluate((cell) => cell.scrollWidth <= cell.clientWidth), "it is not cut");
-  await tab.click("Show the age of the oldest unfinished record");
+  await tab.click(SHOW_AGE);
   await tab.sees(/oldest unfinished record: \d+ m?s$/);
   await tab.audit();
 }

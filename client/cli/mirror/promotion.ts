@@ -3,11 +3,10 @@
 // has no position in the target, so a repeated promotion does no harm.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { FelixError } from "../../errors/felix_error.ts";
-import type { MirrorCluster, MirrorStream, Offsets } from "./cluster.ts";
+import type { FelixError } from "../../errors/felix_error.ts";
+import { hasCode, type MirrorCluster, type MirrorStream, type Offsets } from "./cluster.ts";
 import { translate } from "./search.ts";
 import { type Definition, type MirrorState, requireState, updateState } from "./state.ts";
-import { isDefinite } from "./stop.ts";
 
 /** Where a group continues in one shard of the target. */
 export interface GroupStart {
@@ -43,7 +42,7 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
       }
     } catch (error) {
       // A group that has other settings in the target must not keep the rest from starting.
-      if (!(error instanceof FelixError) || !isDefinite(error)) throw error;
+      if (!hasCode(error, "invalid_request")) throw error;
       refusals.push(error);
     }
   }
