@@ -122,6 +122,9 @@ Deno.test("a promotion reports the started groups, and then fails for a refused 
   assertEquals(code, 4);
   assertMatch(out, /\nbilling +0 +0 +started\n$/);
   assertMatch(err, /not started: the group audit exists .* delete it here, and promote again\n$/);
+  assertEquals(err.includes("group update"), false, "an updated group keeps its wrong position");
+  const { refusals } = JSON.parse((await target.mirror("promote orders -y --json")).out);
+  assertMatch(refusals.join(), /^the group audit exists /);
   await early.delete();
   assertMatch((await target.mirror("promote orders -y")).out, /\naudit +0 +0 +started\n/);
 });

@@ -144,13 +144,12 @@ async function promoteMirror(call: Call): Promise<void> {
   const warnings = promotionWarnings(state, Date.now());
   const text = rows.length === 0 ? "" : table(["GROUP", "SHARD", "OFFSET", "RESULT"], rows);
   const title = `${visible(stream)} is promoted\n`;
-  call.print({ stream, groups, kafkaGroups, warnings }, title + text);
+  const reasons = refusals.map(({ message }) => message);
+  call.print({ stream, groups, kafkaGroups, warnings, refusals: reasons }, title + text);
   for (const warning of call.json ? [] : warnings) call.host.err(`warning: ${visible(warning)}\n`);
   const [refusal] = refusals;
   if (refusal === undefined) return;
-  refusal.message =
-    `groups were not started: ${refusals.map(({ message }) => message).join("; ")}` +
-    ". For a group to continue where the source's was, delete it here, and promote again";
+  refusal.message = `groups were not started: ${reasons.join("; ")}`;
   throw refusal;
 }
 

@@ -43,6 +43,11 @@ export async function promote(cluster: MirrorCluster, name: string): Promise<Pro
     } catch (error) {
       // A group that has other settings in the target must not keep the rest from starting.
       if (!hasCode(error, "invalid_request")) throw error;
+      if (error.detail?.reason === "group_settings_differ") {
+        // The broker advises an update, after which the group would keep its position.
+        error.message = `the group ${group.name} exists with other settings; for it to continue ` +
+          "where the source's was, delete it here, and promote again";
+      }
       refusals.push(error);
     }
   }
