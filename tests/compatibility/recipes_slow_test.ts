@@ -4,6 +4,7 @@
 import { configFromEnv, connect, type ConnectOptions } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
+import * as v10 from "./recipes/3568371.ts";
 import * as v1 from "./recipes/55b7a79.ts";
 import * as v3 from "./recipes/8a08cea.ts";
 import * as v8 from "./recipes/9825f81.ts";
@@ -59,6 +60,7 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "event sourcing in 0.8.0": [v8.eventSourcing, ["OffsetMismatchError"]],
   "typed values in 0.8.0": [v8.typedValues, ["21"]],
   "a form and its stored value in 0.9.0": [v9.storedForm, ["999"]],
+  "a deleted key erases records in 0.10.0": [v10.deletedKey, ["ada@example.com", "null"]],
 };
 
 function textOf(value: unknown): string {

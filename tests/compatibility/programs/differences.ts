@@ -13,10 +13,4 @@ export interface Difference {
   readonly why: string;
 }
 
-export const DIFFERENCES: readonly Difference[] = [
-  {
-    release: "9825f81",
-    test: "every request is served to exactly the tokens that the guide names",
-    why: "It expects a row for every request of today's protocol, which has gained one.",
-  },
-];
+export const DIFFERENCES: readonly Difference[] = [];
