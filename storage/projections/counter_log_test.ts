@@ -1,6 +1,7 @@
 // The guarantees of a counter log (spec/semantics.md §7, spec/storage.md §13.2, §14).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { poll } from "../../tests/support/poll.ts";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { StorageError } from "../storage_error.ts";
 import { LogStore } from "../store.ts";
@@ -168,4 +169,24 @@ Deno.test("a counter or cache record of a later version is not reported as damag
     assertEquals(error.code, "newer_release");
   }
   await store.close();
+});
+
+Deno.test("an ordered get waits for an add to commit, but not for a copy or an expiry", async () => {
+  const { counters, close } = await open();
+  await counters.add("copied", 1n);
+  await counters.add("changed", 2n);
+  await counters.addAt("expired", 4n, 10, 0);
+  const { promise, resolve } = Promise.withResolvers<void>();
+  counters.projection.writes.begin({ commit: () => promise, secure: () => promise });
+  const add = counters.add("changed", 1n);
+  const copying = counters.copyBelow(3, () => Promise.resolve());
+  counters.sweep(10, 1);
+  const answers: (bigint | null)[] = [];
+  const reads = ["changed", "copied", "expired"].map(async (key) => {
+    answers.push(await counters.getInOrder(key, 10));
+  });
+  await poll(() => answers.length >= 2).finally(resolve);
+  await Promise.all([copying, add, ...reads]);
+  assertEquals(answers, [1n, null, 3n]);
+  await close();
 });

@@ -2,6 +2,7 @@
 // disk: values, TTLs, deletes, conditions and compaction. Watches are in cache_watchers_test.ts.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { poll } from "../../../tests/support/poll.ts";
 import { StorageError } from "../../storage_error.ts";
 import { string, T0, text, World } from "./testing/cache_world.ts";
 
@@ -217,3 +218,25 @@ for (const valueBytes of [1 << 20, 0]) {
     assertEquals(answers, [true, ["v", T0 + 1000], true, ["v", T0 + 2000], true, "v", false]);
   });
 }
+
+Deno.test("an ordered get waits for a put to commit, but not for a copy or an expiry", async () => {
+  await using world = await World.open();
+  const { cache } = world;
+  await world.put("copied", "old");
+  await world.put("changed", "old");
+  await world.put("expired", "old", 10);
+  world.now += 10;
+  const { promise, resolve } = Promise.withResolvers<void>();
+  cache.projection.writes.begin({ commit: () => promise, secure: () => promise });
+  const copying = cache.copyBelow(3, () => Promise.resolve());
+  await poll(() => cache.staged.size === 3);
+  const put = world.put("changed", "new");
+  const answers: (string | null)[] = [];
+  const reads = ["changed", "copied", "expired"].map(async (key) => {
+    const found = await cache.getInOrder(key, world.now);
+    answers.push(string(found?.value ?? null));
+  });
+  await poll(() => answers.length >= 2).finally(resolve);
+  await Promise.all([copying, put, ...reads]);
+  assertEquals(answers, ["old", null, "new"]);
+});
