@@ -240,3 +240,14 @@ Deno.test("an ordered get waits for a put to commit, but not for a copy or an ex
   await Promise.all([copying, put, ...reads]);
   assertEquals(answers, ["old", null, "new"]);
 });
+
+Deno.test("compaction neither adds values to memory nor pushes any out", async () => {
+  await using world = await World.open({ valueBytes: 2500 });
+  const keys = [..."abcdef"];
+  for (const key of keys) await world.put(key, key.repeat(1000));
+  await world.restart();
+  await world.get("a");
+  await world.cache.copyBelow(keys.length, () => Promise.resolve());
+  assertEquals(keys.filter((key) => world.cache.entryOf(key)?.value), ["a"]);
+  for (const key of keys) assertEquals(await world.get(key), key.repeat(1000));
+});
