@@ -3,8 +3,9 @@
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../../../tests/support/poll.ts";
+import { PREFIX } from "../journal/job_format.ts";
 import { GroupWorld } from "../testing/group_fixture.ts";
-import { addNumbered, claim } from "../testing/job_fixture.ts";
+import { add, addNumbered, claim, job } from "../testing/job_fixture.ts";
 
 const TTL_MS = 50_000;
 const DAY_MS = 86_400_000;
@@ -123,4 +124,69 @@ Deno.test("a new leader deletes the table of a job whose id has expired", async 
   assertEquals(stored(world), [[], [0]]);
   await passWithRestarts(world, 2000);
   assertEquals(stored(world), [[], []]);
+});
+
+/** The ways in which the job with the id `a` ends. */
+const ENDS: Record<string, (world: GroupWorld) => Promise<unknown>> = {
+  "completed": async (world) => {
+    await add(world, job("a", { id: "a", dedupeMs: 1000 }));
+    await world.group().ack({ offset: 0, attempts: 1, token: (await claim(world, 1)).token });
+  },
+  "cancelled": async (world) => {
+    await add(world, job("a", { id: "a", dedupeMs: DAY_MS }));
+    await world.groups.actions.cancel(world.group(), { id: "a" });
+  },
+  "cancelled delayed": async (world) => {
+    await add(world, job("a", { id: "a", dueMs: world.wallMs + DAY_MS }));
+    await world.groups.actions.cancel(world.group(), { id: "a" });
+  },
+};
+
+for (const [name, end] of Object.entries(ENDS)) {
+  Deno.test(`the id of a ${name} job expires although no leader lasts a minute`, async () => {
+    const world = await GroupWorld.open();
+    await world.groups.configure("workers", { result_ttl_ms: TTL_MS });
+    await end(world);
+    const { size } = world.journal.jobs.idBlocks;
+    await passWithRestarts(world, 59_000);
+    assertEquals([size, world.journal.jobs.entries.has(PREFIX.id + "a")], [0, true]);
+    await passWithRestarts(world, TTL_MS);
+    assertEquals(world.groups.jobs.ledger.mayKnow("a"), true);
+    await passWithRestarts(world, 120_000);
+    assertEquals(world.groups.jobs.ledger.mayKnow("a"), false);
+  });
+
+  Deno.test(`after a long outage, the add of a ${name} job can still be repeated`, async () => {
+    const world = await GroupWorld.open();
+    await end(world);
+    world.wallOffsetMs += DAY_MS;
+    await passWithRestarts(world, 10_000);
+    assertEquals(world.journal.jobs.entries.has(PREFIX.id + "a"), true);
+  });
+}
+
+Deno.test("ids that were archived early expire although no leader lasts a minute", async () => {
+  const world = await GroupWorld.open();
+  await addNumbered(world, 1);
+  await world.groups.configure("workers", { result_ttl_ms: 1000 });
+  const cancelled = { type: "cancelled", id: "a", offset: 1, request: 7 } as const;
+  await world.groups.jobs.ledger.archive.addCancelled([cancelled], world.wallMs);
+  await passWithRestarts(world, 120_000);
+  const { archive } = world.groups.jobs.ledger;
+  assertEquals([archive.hasCancelled(7), (await archive.find("a"))?.request], [true, 7]);
+  await passWithRestarts(world, 20_000);
+  assertEquals(world.journal.jobs.idBlocks.size, 0);
+});
+
+Deno.test("an id expires under new leaders although compaction keeps copying it", async () => {
+  const world = await GroupWorld.open(0, { compactionFloorBytes: 1000 });
+  await world.groups.configure("workers", { result_ttl_ms: 1000 });
+  await ENDS.completed!(world);
+  for (let leaders = 0; leaders < 6; leaders++) {
+    for (let attempts = 1; attempts < 200; attempts++) {
+      await world.groups.configure("workers", { attempts });
+    }
+    await passWithRestarts(world, 20_000);
+  }
+  assertEquals(world.groups.jobs.ledger.mayKnow("a"), false);
 });

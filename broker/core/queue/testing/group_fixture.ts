@@ -221,7 +221,7 @@ export class GroupWorld {
       root: directory ?? "/data",
       settings: logSettings,
       ...(ackFsync === undefined ? {} : { fsyncOf: { groups: ackFsync } }),
-      nowMicros: () => 1,
+      nowMicros: () => 1000 * Math.floor(this.wallMs),
       owner: "test",
     });
     this.log = await this.#store.openLog("streams", KEY);
