@@ -171,7 +171,7 @@ Deno.test("a counter or cache record of a later version is not reported as damag
   await store.close();
 });
 
-Deno.test("an ordered get waits for an add to commit, but not for a copy or an expiry", async () => {
+Deno.test("an ordered get waits for an add, but not for a copy or an expiry", async () => {
   const { counters, close } = await open();
   await counters.add("copied", 1n);
   await counters.add("changed", 2n);

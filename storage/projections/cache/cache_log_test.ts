@@ -219,7 +219,7 @@ for (const valueBytes of [1 << 20, 0]) {
   });
 }
 
-Deno.test("an ordered get waits for a put to commit, but not for a copy or an expiry", async () => {
+Deno.test("an ordered get waits for a put, but not for a copy or an expiry", async () => {
   await using world = await World.open();
   const { cache } = world;
   await world.put("copied", "old");

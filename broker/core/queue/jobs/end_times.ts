@@ -43,7 +43,7 @@ export class EndTimes<Key, Item> {
     this.#undated.clear();
   }
 
-  /** Moves the ends that were found afterwards back to their stored times. @throws {StorageError} */
+  /** Gives the ends that were found afterwards their stored times. @throws {StorageError} */
   async date(): Promise<void> {
     const { nowMs, wallMs, isClockTrusted } = this.#environment;
     if (this.#undated.size === 0 || isClockTrusted?.() === false) return;
