@@ -109,3 +109,14 @@ Deno.test("compaction borrows at most half of the reserve, and starts no refusal
   reserve.repay(4 * MIB);
   assertEquals(reserve.status!.isLow, true);
 });
+
+Deno.test("writes beside a segment's copy leave half of the reserve free", async () => {
+  const { reserve, disk, fill } = volume(64 * MIB);
+  await reserve.lend(30 * MIB, () => {
+    disk.otherBytes = 30 * MIB;
+    reserve.measure();
+    assertEquals(fill(), 4);
+    return Promise.resolve();
+  });
+  assertEquals(reserve.status!.isLow, true);
+});

@@ -231,3 +231,26 @@ Deno.test("an index snapshot goes with its records, also an unfinished one", asy
   await world.erase();
   assertEquals(foundOn(disk, keys), []);
 });
+
+Deno.test("the copy that shortens a segment starts no refusal of writes or eviction", async () => {
+  for (const kind of ["streams", "groups"] as const) {
+    const disk = new SimulatedDisk();
+    const usedBytes = () => disk.paths().reduce((sum, path) => sum + disk.fileSize(path)!, 0);
+    // About 115,000 bytes are free without the copy, and 85,000 with it.
+    Object.assign(disk, { space: () => ({ bytes: 800_000, freeBytes: 145_000 - usedBytes() }) });
+    const store = await openStore(disk, { ...ERASING, reserve: { bytes: 100_000, writers: 1 } });
+    const log = await store.openLog(kind, KEY);
+    await log.append([{ payload: text("removed") }, { payload: new Uint8Array(30_000) }]);
+    await trim(log, 1);
+    const rename = disk.rename.bind(disk);
+    const seen: unknown[] = [];
+    disk.rename = (from, to) => {
+      const { reserve } = store;
+      if (from.endsWith("segment.tmp")) seen.push(reserve.measure()!.isLow, reserve.missingBytes);
+      rename(from, to);
+    };
+    await retainTwice(log);
+    assertEquals([log.base, ...seen], [1, false, 0], kind);
+    assertEquals([store.reserve.status!.isLow, store.reserve.missingBytes], [false, 0], kind);
+  }
+});

@@ -3,7 +3,7 @@
 
 import { assert } from "@std/assert";
 import { LogStore, SimulatedCrash, StorageError } from "@felix/storage";
-import type { LogSettings, SegmentLog, SimulatedDisk } from "@felix/storage";
+import type { LogSettings, ReserveSettings, SegmentLog, SimulatedDisk } from "@felix/storage";
 
 /** Key of the log in every storage simulation. */
 export const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
@@ -11,6 +11,8 @@ export const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 export interface Opening {
   /** Overrides of the default log settings. */
   readonly settings?: Partial<LogSettings>;
+  /** The disk reserve; by default, there is none. */
+  readonly reserve?: ReserveSettings;
   /** Receives the warnings meant for an operator. */
   readonly warn?: (what: string) => void;
 }
