@@ -25,10 +25,10 @@ async function watched() {
 Deno.test("a late erasure is reported every hour, until it has happened", async () => {
   const { store, linesAt } = await watched();
   const { erasure } = await store.openLog("caches", KEY);
-  erasure!.obsoleteBelow = 1;
+  erasure!.noteLeaderBase(1);
   const lines = [0, 60_000, 61_000, 62_000, 61_000 + HOUR_MS].map(linesAt);
   assertEquals(lines, [[], [], ["erasure_overdue"], [], ["erasure_overdue"]]);
-  erasure!.obsoleteBelow = 0;
+  erasure!.forgetLeaderBase();
   assertEquals(linesAt(2 * HOUR_MS), ["removed data is no longer overdue"]);
 });
 

@@ -28,20 +28,55 @@ interface Sighting {
 
 /** What a log has yet to erase, and since when. */
 export class Erasure {
-  /**
-   * On a follower of a compacted log: the leader's base. The records below it are replaced by
-   * copies that this log has fsynced.
-   */
-  obsoleteBelow = 0;
-  /** Set by a compacted log's projection: an offset above all its removed records, or 0. */
-  garbageBelow: (() => number) | null = null;
+  #obsoleteBelow = 0;
+  /** From a compacted log's projection: an offset above all its removed records, or 0. */
+  #garbageBelow: (() => number) | null = null;
   /** When retention last shortened a segment to erase records, by the wall clock. */
-  shortenedMicros = -Infinity;
+  #shortenedMicros = -Infinity;
   /** Oldest first; both `sinceMs` and `below` ascend. */
   #sightings: Sighting[] = [];
 
   /** `withinMicros` is the deadline, and `nowMicros` the wall clock. */
   constructor(readonly withinMicros: number, readonly nowMicros: () => number) {}
+
+  /**
+   * On a follower of a compacted log: the leader's base. The records below it are replaced by
+   * copies that this log has fsynced.
+   */
+  get obsoleteBelow(): number {
+    return this.#obsoleteBelow;
+  }
+
+  /** Notes the leader's base, once this log has fsynced the copies of the records below it. */
+  noteLeaderBase(base: number): void {
+    this.#obsoleteBelow = base;
+  }
+
+  /** Forgets the leader's base, because the log is about to lose the copies. */
+  forgetLeaderBase(): void {
+    this.#obsoleteBelow = 0;
+  }
+
+  /**
+   * Takes a compacted log's garbage from `garbageBelow`, which returns an offset above all removed
+   * records, or 0. Returns a function that ends this, unless a later call has done so.
+   */
+  watchGarbage(garbageBelow: () => number): () => void {
+    this.#garbageBelow = garbageBelow;
+    return () => {
+      if (this.#garbageBelow === garbageBelow) this.#garbageBelow = null;
+    };
+  }
+
+  /** Whether enough time has passed since a segment was last shortened to erase records. */
+  isShorteningDue(): boolean {
+    return this.isDue("shortening", this.#shortenedMicros);
+  }
+
+  /** Notes that a segment was shortened to erase records. */
+  noteShortened(): void {
+    this.#shortenedMicros = this.nowMicros();
+  }
 
   /**
    * Whether a step's share of the deadline has passed since `sinceMicros`. A time in the future
@@ -58,7 +93,7 @@ export class Erasure {
    * first and are still there; 0 if it has not. `nowMs` is a monotonic time.
    */
   observe(first: number, hiddenBelow: number, nowMs: number): number {
-    const below = Math.max(hiddenBelow, this.obsoleteBelow, this.garbageBelow?.() ?? 0);
+    const below = Math.max(hiddenBelow, this.#obsoleteBelow, this.#garbageBelow?.() ?? 0);
     if (below <= first) {
       this.#sightings.length = 0;
       return 0;

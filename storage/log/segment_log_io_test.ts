@@ -12,7 +12,7 @@ import {
   StorageError,
   TrimmedError,
 } from "../storage_error.ts";
-import { countExpired } from "./retention.ts";
+import { countExpired } from "./retention_plan.ts";
 import { SegmentLog } from "./segment_log.ts";
 import type { LogSettings } from "./settings.ts";
 import { environmentOn } from "./testing/environment_fixture.ts";

@@ -220,15 +220,15 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "erasure does not shorten a trimmed segment",
-    file: "../storage/log/segment_log.ts",
-    from: "if (hidden > remaining &&",
-    to: "if (obsoleteBelow > remaining &&",
+    file: "../storage/log/retention_planner.ts",
+    from: "erasure?.isShorteningDue() ?? false",
+    to: "obsoleteBelow > 0",
     profile: "erasure reaches every disk",
   },
   {
     name: "a follower does not note its leader's base for erasure",
     file: "replication/replica_log.ts",
-    from: "if (log.erasure !== null) log.erasure.obsoleteBelow = base;",
+    from: "log.erasure?.noteLeaderBase(base);",
     to: "",
     profile: "erasure reaches every disk",
   },
@@ -256,7 +256,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a journal's erasure waits for the floor of its stream",
     file: "catalog/job_retention.ts",
-    from: "if (isCompacted(log)) return until;",
+    from: "if (log.isCompacted) return until;",
     to: "",
     profile: "erasure reaches every disk",
   },

@@ -160,7 +160,7 @@ Deno.test("a follower erases below its leader's base, also after it reopens the 
     Object.assign(await store.openLog("groups", KEY), { isFollowing });
   const first = await open(false);
   await fill(first);
-  first.erasure!.obsoleteBelow = TRIMMED;
+  first.erasure!.noteLeaderBase(TRIMMED);
   await retainTwice(first);
   assertEquals(first.base, 0, "a leader leaves that to its compactor");
   await store.closeLog("groups", KEY);
@@ -179,7 +179,7 @@ Deno.test("a leader's base does not outlive the records that it was noted for", 
     const world = await openWorld(new SimulatedDisk());
     const before = await world.store.openLog("groups", KEY);
     await fill(before);
-    before.erasure!.obsoleteBelow = TRIMMED;
+    before.erasure!.noteLeaderBase(TRIMMED);
     await change(before, world);
     const log = await world.store.openLog("groups", KEY);
     await fill(log);
