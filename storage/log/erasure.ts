@@ -9,6 +9,8 @@
 export const DEADLINE_SHARES = {
   /** The age of its first record at which a log with removed records is compacted. */
   compaction: 1 / 2,
+  /** The longest that a record stays expired before it is cut off a segment that stays. */
+  expiry: 1 / 2,
   /** The least time between two shortenings of a log, each of which copies a segment. */
   shortening: 1 / 8,
   /** The longest span of time that one journal entry with job results may cover. */
@@ -88,12 +90,12 @@ export class Erasure {
   }
 
   /**
-   * Notes that the files begin at the offset `first`, and that a trim hides the records below
-   * `hiddenBelow`. Returns how long ago the deadline passed for the removed records that were seen
-   * first and are still there; 0 if it has not. `nowMs` is a monotonic time.
+   * Notes that the files begin at the offset `first`, and that the records below `removedBelow`
+   * are trimmed or overdue. Returns how long ago the deadline passed for the removed records that
+   * were seen first and are still there; 0 if it has not. `nowMs` is a monotonic time.
    */
-  observe(first: number, hiddenBelow: number, nowMs: number): number {
-    const below = Math.max(hiddenBelow, this.#obsoleteBelow, this.#garbageBelow?.() ?? 0);
+  observe(first: number, removedBelow: number, nowMs: number): number {
+    const below = Math.max(removedBelow, this.#obsoleteBelow, this.#garbageBelow?.() ?? 0);
     if (below <= first) {
       this.#sightings.length = 0;
       return 0;

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
+import { type AgeLimit, ageLimitAt, ExpiredPrefix } from "./expired_prefix.ts";
 import { retainedBytes, type RetentionPolicy } from "./retention.ts";
 import { planRetention, type RetainedLog, type RetainedSegment } from "./retention_plan.ts";
 
@@ -20,9 +21,30 @@ const anyScene = fc.record({
   hiddenBelow: fc.oneof(fc.constant(0), fc.nat(20)),
   isErasureDue: fc.boolean(),
   oversizeBelow: fc.oneof(fc.constant(0), fc.nat(20)),
+  /** The times of earlier passes, whose clock may have been ahead. */
+  earlierMicros: fc.array(fc.nat(200), { maxLength: 3 }),
   keepFrom: fc.oneof(fc.constant(Infinity), fc.nat(20)),
 });
 type Scene = typeof anyScene extends fc.Arbitrary<infer Value> ? Value : never;
+
+function timesOf({ sealed, active }: Scene): number[] {
+  return [...sealed.flat(), ...active];
+}
+
+function overdueBelowOf(scene: Scene): number {
+  const { maxAgeMicros } = scene.policy;
+  if (maxAgeMicros === undefined) return 0;
+  const prefix = new ExpiredPrefix(0);
+  const read = (limit: AgeLimit): void => {
+    for (;;) {
+      const micros = timesOf(scene)[prefix.unread(limit) ?? Infinity];
+      if (micros === undefined) return;
+      prefix.observe(micros, limit);
+    }
+  };
+  for (const micros of [...scene.earlierMicros, NOW_MICROS]) read(ageLimitAt(micros, maxAgeMicros));
+  return prefix.overdueBelow(ageLimitAt(NOW_MICROS, maxAgeMicros));
+}
 
 function logOf(scene: Scene): RetainedLog {
   let next = 0;
@@ -33,7 +55,9 @@ function logOf(scene: Scene): RetainedLog {
     return { base, next, bytes, newestTimestampMicros: times.at(-1) ?? 0 };
   };
   const sealed = scene.sealed.map(segmentOf);
-  return { ...scene, sealed, active: segmentOf(scene.active), sinceMicros: scene.active[0] ?? 0 };
+  const active = segmentOf(scene.active);
+  const sinceMicros = scene.active[0] ?? 0;
+  return { ...scene, sealed, active, sinceMicros, overdueBelow: overdueBelowOf(scene) };
 }
 
 function isExpired(micros: number, { maxAgeMicros = Infinity }: RetentionPolicy): boolean {
@@ -66,12 +90,28 @@ Deno.test("a whole segment goes by its last record's time, the size limit or a t
 });
 
 Deno.test("a segment that stays loses only the records that have a reason to go", () => {
-  check(({ policy, keepFrom }, log) => {
+  check((scene, log) => {
+    const { policy, keepFrom } = scene;
     const { removed, shortens, base } = planRetention(log, policy, NOW_MICROS, keepFrom);
     const oldest = log.sealed[removed] ?? log.active;
     if (shortens === null) return assertEquals(base, oldest.base);
     assert(oldest.base < base && base < oldest.next);
     if (shortens === "hidden") assertEquals([base, log.isErasureDue], [log.hiddenBelow, true]);
     if (shortens === "oversize") assertEquals(base, log.oversizeBelow);
+    if (shortens !== "overdue") return;
+    assert(timesOf(scene).slice(0, base).every((micros) => isExpired(micros, policy)));
+  });
+});
+
+Deno.test("the expired records at the start go if, and only if, the oldest is overdue", () => {
+  check((scene, log) => {
+    const { policy, policy: { maxAgeMicros = Infinity }, keepFrom } = scene;
+    const times = timesOf(scene);
+    const plan = planRetention(log, policy, NOW_MICROS, keepFrom);
+    const isOverdue = isExpired(times[0] ?? 0, { maxAgeMicros: maxAgeMicros * 9 / 8 });
+    if (!isOverdue) return assert(plan.shortens !== "overdue");
+    const expired = [...times, 0].findIndex((micros) => !isExpired(micros, policy));
+    assert(plan.base >= Math.min(expired, keepFrom, log.active.base));
+    if (expired > log.active.base) assert(plan.rolls);
   });
 });

@@ -1,0 +1,76 @@
+// Retention by age on three replicas whose segments never fill (spec/storage.md §12): overdue
+// records leave every disk, and every other record survives a change of leader.
+
+import { assert, assertEquals } from "@std/assert";
+import { poll, sleep } from "../../../support/poll.ts";
+import type { SimulatedCluster } from "../cluster.ts";
+import type { Scenarios } from "../scenario.ts";
+import { create, moveTo } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const segmentBytes = 256 * 1024 * 1024;
+
+function holdersOf({ brokers }: SimulatedCluster, text: string): string[] {
+  return brokers.filter(({ volume: { disk } }) =>
+    disk.paths().some((path) => new TextDecoder().decode(disk.bytes(path)).includes(text))
+  ).map(({ id }) => id);
+}
+
+export const SCENARIOS: Scenarios = {
+  "retention by age continues on brokers that restart often": {
+    profile: { segmentBytes },
+    async run(cluster) {
+      const retention = { max_age_seconds: 160 };
+      const [, follower] = await create(cluster, "stream", "orders", { retention });
+      await using client = await cluster.connect();
+      const orders = client.stream("orders");
+      // The first change of leader starts a segment of a newer version.
+      await orders.publish("first");
+      await moveTo(cluster, "orders", follower);
+      await orders.publish("SECRET");
+      const stored: number[] = [];
+      for (const endMs = Date.now() + 200_000; Date.now() < endMs;) {
+        for (const broker of cluster.brokers) {
+          stored.push(Date.now());
+          await orders.publish(`${stored.at(-1)}`);
+          await sleep(2000);
+          await broker.stop();
+          broker.start();
+          await poll(() => broker.isReady, { what: `${broker.id} is ready` });
+        }
+      }
+      await sleep(7000);
+      assertEquals(holdersOf(cluster, "SECRET"), []);
+      await moveTo(cluster, "orders", follower);
+      const read = (await orders.read()).records.map((record) => Number(record.text()));
+      const young = stored.filter((atMs) => Date.now() - atMs < 160_000);
+      assert(young.length > 10);
+      assertEquals(read.slice(-young.length), young);
+    },
+  },
+
+  "a finished job leaves within the erasure deadline, and the waiting job after it stays": {
+    profile: { segmentBytes, eraseSeconds: 20 },
+    async run(cluster) {
+      const [, follower] = await create(cluster, "stream", "mail");
+      await using client = await cluster.connect();
+      const mail = client.queue("mail");
+      await mail.configure({ retentionMs: 320_000 });
+      await mail.add("SECRET");
+      const endMs = Date.now() + 320_000;
+      const [finished] = await mail.claim();
+      await finished!.complete();
+      for (let count = 0; count < 20; count++) {
+        await mail.add(`waiting ${count}`);
+        await sleep(2000);
+      }
+      await sleep(endMs + 20_000 - Date.now());
+      assertEquals(holdersOf(cluster, "SECRET"), []);
+      await moveTo(cluster, "mail", follower);
+      const [waiting] = await mail.claim();
+      assertEquals(waiting?.data, "waiting 0");
+    },
+  },
+};
+
+Deno.test("retention by age", asSteps(import.meta.url, SCENARIOS));
