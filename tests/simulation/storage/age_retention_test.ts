@@ -84,7 +84,7 @@ Deno.test("a young record stays, whatever times follow it", async () => {
   assertEquals(await retainAt(1001), [690, 1, 2, 3, 4, 5, 700]);
 });
 
-Deno.test("overdue records stay while a job or a backup needs them, or until committed", async () => {
+Deno.test("overdue records stay for a job or a backup, and until they are committed", async () => {
   const job = await filled();
   assertEquals(await job.retainAt(1100, () => Promise.resolve(1)), [150, 250, 700]);
 
