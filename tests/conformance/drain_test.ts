@@ -171,3 +171,68 @@ Deno.test("a second SIGTERM cuts a one-hour drain short [SD5]", async () => {
   assert(broker.alive);
   assertEquals(await broker.stop(60_000), 0);
 });
+
+/** Registers a test that judges how long a shutdown takes, or what it does at a given moment. */
+function onVirtualClock(name: string, fn: (broker: DevBroker) => Promise<void>): void {
+  Deno.test({
+    name,
+    // A busy machine would shift the moments of a real process.
+    ignore: !IN_MEMORY,
+    async fn() {
+      await using broker = await DevBroker.start({ durable: true });
+      await fn(broker);
+    },
+  });
+}
+
+async function shutdownMs(broker: DevBroker): Promise<number> {
+  const startMs = performance.now();
+  assertEquals(await broker.stop(60_000), 0);
+  return performance.now() - startMs;
+}
+
+for (const atMs of [300, 700, 1100]) {
+  onVirtualClock(
+    `a quiet stream's requests are refused ${atMs} ms into a shutdown`,
+    async (broker) => {
+      await using connection = await RawConnection.connect(broker);
+      const stream = await connection.stream();
+      const stopped = shutdownMs(broker);
+      await sleep(atMs);
+      for (const requestId of [1, 2, 3]) {
+        await stream.send(publish({ payloads: ["x"], requestId }));
+        const { ok } = readAck((await stream.next("a refusal"))!);
+        assertEquals(ok, false);
+        await sleep(100);
+      }
+      await stopped;
+    },
+  );
+}
+
+onVirtualClock("adds at a steady rate do not prolong a shutdown", async (broker) => {
+  const felix = await connectTo(broker);
+  const queue = felix.queue("events");
+  await queue.add(1);
+  const calls: Promise<unknown>[] = [];
+  const arrivals = setInterval(() => calls.push(queue.add(1).catch((error) => error.code)), 100);
+  const tookMs = await shutdownMs(broker);
+  clearInterval(arrivals);
+  await felix.close({ drainMs: 0 });
+  assert(tookMs < 2000, `${tookMs} ms`);
+  assert(!(await Promise.all(calls)).includes("outcome_unknown"));
+});
+
+onVirtualClock("a worker settles its jobs while its broker shuts down", async (broker) => {
+  await using felix = await connectTo(broker);
+  const queue = felix.queue("events");
+  await queue.addMany(Array.from({ length: 10 }, () => ({ data: 1 })));
+  const [first, ...jobs] = await queue.claim({ max: 10 });
+  await first!.complete();
+  const stopped = shutdownMs(broker);
+  for (const job of jobs) {
+    await sleep(300);
+    await job.complete(undefined, { timeoutMs: 1000 });
+  }
+  await stopped;
+});
