@@ -15,7 +15,8 @@ Deno.test("a key is throttled exactly when its rate window is full, also after a
     let [rate, nowMs] = [new KeyRate(max, perMs), 0];
     for (const [pauseMs, key, restarts] of steps) {
       nowMs += pauseMs;
-      if (restarts) (rate = new KeyRate(max, perMs)).restore(entries.toReversed(), nowMs, nowMs);
+      const time = { nowMs, wallMs: nowMs, isTrusted: true };
+      if (restarts) (rate = new KeyRate(max, perMs)).restore(entries.toReversed(), time);
       rate.advance(nowMs, () => {});
       const recent = spent.filter(([other, atMs]) => other === key && atMs + perMs > nowMs);
       assertEquals(rate.isSpent(key), recent.length >= max);

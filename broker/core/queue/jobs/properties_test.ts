@@ -67,14 +67,15 @@ Deno.test("the timer heap pops in due order", () => {
 
 Deno.test("the rate limit holds in every time window, also across changes of leader", () => {
   const steps = fc.array(fc.tuple(fc.nat(400), fc.nat(6), fc.boolean()), { size: "medium" });
-  fc.assert(fc.property(steps, (steps) => {
+  fc.assert(fc.property(steps, fc.boolean(), (steps, isTrusted) => {
     const deliveries: number[] = [];
     let [window, nowMs] = [new RateWindow(5, 1000), 0];
     for (const [pauseMs, wanted, failsOver] of steps) {
       const stored = window.store(nowMs, nowMs);
       nowMs += pauseMs;
-      // The next leader's wall clock is an hour ahead.
-      if (failsOver) (window = new RateWindow(5, 1000)).restore(stored, nowMs, nowMs + 3_600_000);
+      // The next leader's wall clock is as far ahead as a trusted one can be, or else an hour.
+      const time = { nowMs, wallMs: nowMs + (isTrusted ? 10_000 : 3_600_000), isTrusted };
+      if (failsOver) (window = new RateWindow(5, 1000)).restore(stored, time);
       const count = Math.min(wanted, window.allowance(nowMs));
       if (count > 0) window.spend(count, nowMs);
       deliveries.push(...Array(count).fill(nowMs));
