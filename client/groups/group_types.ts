@@ -97,7 +97,7 @@ export interface BlockingRecord extends RecordReference {
 export interface ListGroupsOptions extends CallOptions {
   /**
    * Waits until every shard has a leader that serves its groups, which needs a durable stream. By
-   * default, a shard without one is omitted.
+   * default, the list waits three seconds for such a shard, and then omits it with a warning.
    */
   readonly allShards?: boolean;
 }

@@ -1,15 +1,17 @@
 // Listing a stream's groups, and settling another process's claims, against a scripted broker.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { GROUP_LIST, readGroupListRequest } from "@felix/wire";
+import { FEATURE_HI_ACK_DURABILITY, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
+import { FEATURE_EXTENDED, GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
 import { clusterOf } from "../cli/mirror/client_cluster.ts";
 import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
-import { on } from "../testing/scripts.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { on, reportingOwner } from "../testing/scripts.ts";
+import { captureWarnings } from "../../tests/support/warnings.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
 
 const entry = (group: string): GroupListEntry => ({
@@ -69,10 +71,57 @@ function servedFrom(first: number) {
   });
 }
 
-test("with allShards, a list waits for a shard that no leader serves", async () => {
-  await using broker = await ScriptedBroker.start(servedFrom(4));
+/** A broker of `servedFrom`, whose stream has a log if `fsync` is given. */
+function withLog(first: number, fsync?: "on_commit"): Promise<ScriptedBroker> {
+  const lists = servedFrom(first);
+  return ScriptedBroker.start({
+    message(stream, message) {
+      if (message.type !== "stream_shards") return lists.message!(stream, message);
+      const ack_durability = { ack_at: "write", copies: "leader", ...fsync && { fsync } } as const;
+      const { request_id } = message;
+      stream.send({ type: "stream_shards_view", request_id, shards: 1, ack_durability });
+      return true;
+    },
+  }, {
+    features: (DEFAULT_FEATURES | FEATURE_EXTENDED) >>> 0,
+    featuresHigh: FEATURE_HI_ACK_DURABILITY,
+  });
+}
+
+test("a list waits for a shard that is changing its leader", async () => {
+  await using broker = await withLog(4, "on_commit");
   await using client = await connectTo(broker);
-  assertEquals(await client.stream("orders").groups(), []);
+  assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
+});
+
+test("a list omits a shard that stays without a leader, with a warning", async () => {
+  using warnings = captureWarnings(/groups\(\) leaves out shards: only 0 of the 1/);
+  await using broker = await withLog(Infinity, "on_commit");
+  await using client = await connectTo(broker);
+  assertEquals([await client.stream("orders").groups(), warnings.texts.length], [[], 1]);
+});
+
+test("a list does not wait for a stream in memory, which has no groups", async () => {
+  await using broker = await withLog(Infinity);
+  await using client = await connectTo(broker);
+  assertEquals([await client.stream("orders").groups(), broker.of("extension").length], [[], 1]);
+});
+
+test("a list looks for the leader again when the one that it asked has gone", async () => {
+  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
+  await using old = await ScriptedBroker.start();
+  await using next = await ScriptedBroker.start(servedFrom(1));
+  const leaders = [old.address];
+  const owner = reportingOwner(() => leaders.pop() ?? next.address);
+  await using entry = await ScriptedBroker.start(owner, { features });
+  await using client = await connectTo(entry);
+  await old.stop();
+  assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
+});
+
+test("with allShards, a list waits however long no leader serves a shard", async () => {
+  await using broker = await ScriptedBroker.start(servedFrom(40));
+  await using client = await connectTo(broker);
   const listed = await client.stream("orders").groups({ allShards: true });
   assertEquals(listed.map(({ group, committed }) => [group, committed]), [["b", 3n]]);
 });
