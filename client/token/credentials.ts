@@ -8,7 +8,7 @@ import { firstToAnswer } from "../connection/first_to_answer.ts";
 import { AuthError, ConnectionError, InvalidArgumentError } from "../errors/classes.ts";
 import { fetchTrusting, readLocalFile } from "../runtime/fetch.ts";
 import { refreshingToken } from "./refreshing_token.ts";
-import type { TokenProvider } from "./token_provider.ts";
+import { IS_REPLACED, type ReplacingProvider } from "./replacing_provider.ts";
 
 /** The contents of a credentials file. */
 export interface Credentials {
@@ -108,7 +108,7 @@ export function credentialTokens(
   source: CredentialsSource,
   audience: "felix-broker" | "felix-controlplane",
   send?: typeof fetch,
-): TokenProvider {
+): ReplacingProvider {
   /** Index of the control plane member that responded last. */
   const member = { at: 0 };
   let pauses = FIRST_PAUSES_MS;
@@ -137,14 +137,22 @@ export function credentialTokens(
       return undefined;
     }
   };
+  const checkFile = (): void => {
+    if (held === undefined || performance.now() - held.checkedMs < CHECK_FILE_MS) return;
+    held.checkedMs = performance.now();
+    if ((current() ?? held).secret === held.secret) return;
+    provider.invalidate!(held.token);
+    held = undefined;
+  };
   const firstUrls = current()?.controlPlanes.join();
   return {
     token(options) {
-      if (held !== undefined && performance.now() - held.checkedMs >= CHECK_FILE_MS) {
-        held.checkedMs = performance.now();
-        if ((current() ?? held).secret !== held.secret) provider.invalidate!(held.token);
-      }
+      checkFile();
       return provider.token(options);
+    },
+    [IS_REPLACED](token) {
+      checkFile();
+      return token !== held?.token;
     },
     invalidate: (token) => provider.invalidate!(token),
     currentCa: () => current()?.ca,
