@@ -3,6 +3,7 @@
 
 import { assert, assertEquals, assertInstanceOf, assertLess, assertRejects } from "@std/assert";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
+import type { CacheHandle } from "./cache/cache_handle.ts";
 import { Client } from "./client.ts";
 import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
 import { parseAdvertisedAddress } from "./internal/address.ts";
@@ -108,6 +109,21 @@ test("close ends a dial at its deadline, and no dial starts afterwards", async (
   }
   const { connections } = client.metrics();
   assertEquals([connections.dialed, connections.open, other.connections.length], [dialed, 0, 0]);
+});
+
+test("close waits for a creation only if a write does, and until its deadline", async () => {
+  await using broker = await ScriptedBroker.start({
+    message: (_stream, { type }) => type === "cache_shards",
+  });
+  const tookMs = async (call: (cache: CacheHandle) => Promise<unknown>) => {
+    const client = await connectTo(broker);
+    const failed = assertRejects(() => call(client.cache("new", { create: true })), ClosedError);
+    const startMs = performance.now();
+    await Promise.all([failed, client.close({ drainMs: 1000 })]);
+    return Math.round((performance.now() - startMs) / 1000);
+  };
+  assertEquals(await tookMs((cache) => cache.get("k")), 0);
+  assertEquals(await tookMs((cache) => cache.put("k", "v")), 1);
 });
 
 test("if `close` times out, pending reads fail and writes' outcomes are unknown", async () => {

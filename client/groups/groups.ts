@@ -41,6 +41,17 @@ export class Groups {
     if (this.context.core.closed) throw clientClosed(operation);
   }
 
+  /** Like `checkOpen`, for a request that may belong to a pending write. @throws {ClosedError} */
+  checkMayAsk(operation: string): void {
+    if (this.context.core.writes.isEmpty) this.checkOpen(operation);
+  }
+
+  /** Runs a write that a closing client waits for. @throws {ClosedError} */
+  write<Result>(operation: string, run: () => Promise<Result>): Promise<Result> {
+    this.checkOpen(operation);
+    return this.context.core.writes.run(run);
+  }
+
   /** Registers a worker, to be stopped when the client closes. */
   add(worker: ClaimWorker): void {
     this.#workers.add(worker);

@@ -22,6 +22,7 @@ import "./client_parts_test.ts";
 import "./client_reads_test.ts";
 import "./client_records_test.ts";
 import "./client_timeouts_test.ts";
+import "./close_test.ts";
 import "./command_records_test.ts";
 import "./commit_test.ts";
 import "./development_test.ts";

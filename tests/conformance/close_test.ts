@@ -1,0 +1,129 @@
+// `close()` waits for every write in flight, also the first call of a handle with `create`
+// (spec/client.md §15).
+
+import type { FelixClient } from "@felix/client";
+import { ClosedError } from "@felix/client/errors";
+import { assertEquals, assertRejects } from "@std/assert";
+import { z } from "zod";
+import { connectTo } from "../support/dev_client.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const HOUR = { delayMs: 3_600_000 };
+const YEARLY = { cron: "0 0 1 7 *" };
+const streams = ["events", "orders"].map((name) => ({ name, shards: 2, durable: true }));
+const caches = [{ name: "sessions", shards: 2 }];
+const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
+
+function handlesOf(client: FelixClient, group: string, create: boolean) {
+  const stream = client.stream("events", { create });
+  const schema = z.number().refine(() => Promise.resolve(true));
+  return {
+    stream,
+    group: stream.group(group),
+    queue: client.queue("orders", { group, create }),
+    typedQueue: client.queue("orders", { group, create, schema }),
+    cache: client.cache("sessions", { create }),
+    counters: client.counters("sessions", { create }),
+  };
+}
+
+type Handles = ReturnType<typeof handlesOf>;
+
+/** Prepares a write with the handles of another client. */
+type Write = (other: Handles) => Promise<(own: Handles) => Promise<unknown>>;
+
+const plain = (write: (own: Handles) => Promise<unknown>): Write => () => Promise.resolve(write);
+
+function after<Value>(
+  before: (other: Handles) => Promise<Value>,
+  write: (own: Handles, value: Value) => Promise<unknown>,
+): Write {
+  return (other) => before(other).then((value) => (own) => write(own, value));
+}
+
+const next = async ({ stream }: Handles) => (await stream.publish("x", { shard: 0 })).offset! + 1n;
+const delayed = ({ queue }: Handles) => queue.add(1, { id: crypto.randomUUID(), ...HOUR });
+const scheduled = ({ queue }: Handles) => queue.schedule("yearly", YEARLY, 1);
+
+async function claimed({ queue }: Handles) {
+  await queue.add(1);
+  return (await queue.claim())[0]!;
+}
+
+async function dead(handles: Handles) {
+  const job = await claimed(handles);
+  await job.fail("bad", { retry: false });
+  return job;
+}
+
+async function deadLetter({ stream, group }: Handles) {
+  await stream.publish("x");
+  const [claim] = await group.poll({ maxRecords: 1 });
+  await claim!.deadLetter();
+  return { shard: claim!.shard, offset: claim!.offset };
+}
+
+const WRITES: Readonly<Record<string, Write>> = {
+  publish: plain(({ stream }) => stream.publish("x")),
+  expectedOffset: after(
+    next,
+    ({ stream }, expectedOffset) => stream.publish("x", { expectedOffset }),
+  ),
+  trim: after(next, ({ stream }, end) => stream.trim(1n, { shard: 0, expectedOffset: end })),
+  commit: plain(({ stream }) => stream.commit("x", { key: "k" })),
+  put: plain(({ cache }) => cache.put("k", "v")),
+  clear: plain(({ cache }) => cache.clear({ prefix: "k" })),
+  counter: plain(({ counters }) => counters.add("n", 1)),
+  seek: plain(({ group }) => group.seek("latest")),
+  seekTime: plain(({ group }) => group.seek(new Date(0))),
+  delete: plain(({ group }) => group.delete()),
+  redrive: after(deadLetter, ({ group }, record) => group.redrive(record)),
+  discard: after(deadLetter, ({ group }, record) => group.discard(record)),
+  add: plain(({ queue }) => queue.add(1)),
+  typedAdd: plain(({ typedQueue }) => typedQueue.add(1)),
+  configure: plain(({ queue }) => queue.configure({ attempts: 2 })),
+  pause: plain(({ queue }) => queue.pause()),
+  drain: plain(({ queue }) => queue.drain()),
+  schedule: plain(scheduled),
+  unschedule: after(scheduled, ({ queue }) => queue.unschedule("yearly")),
+  runSchedule: after(scheduled, ({ queue }) => queue.runSchedule("yearly")),
+  cancel: after(delayed, ({ queue }, { id }) => queue.job(id).cancel()),
+  promote: after(delayed, ({ queue }, { id }) => queue.job(id).promote()),
+  send: after(delayed, ({ queue }, { id }) => queue.job(id).send("go", 1)),
+  retry: after(dead, ({ queue }, { id }) => queue.job(id).retry()),
+  retryDead: after(dead, ({ queue }) => queue.retryDead()),
+  report: after(
+    claimed,
+    ({ queue }, { receipt }) => queue.claimed(receipt).report({ progress: 1 }),
+  ),
+  fail: after(claimed, ({ queue }, { receipt }) => queue.claimed(receipt).fail("bad")),
+  complete: after(claimed, ({ queue }, { receipt }) => queue.claimed(receipt).complete(1)),
+};
+const logger = { debug() {}, info() {}, warn() {}, error() {} };
+
+for (const create of [false, true]) {
+  Deno.test(`close waits for each kind of write${create ? ", and its creation" : ""}`, async () => {
+    await using broker = await DevBroker.start({ durable: true, catalog });
+    await using other = await connectTo(broker, { logger });
+    const failures: string[] = [];
+    for (const [name, prepare] of Object.entries(WRITES)) {
+      const write = await prepare(handlesOf(other, name, false));
+      const client = await connectTo(broker, { logger });
+      const ended = write(handlesOf(client, name, create))
+        .catch((error) => failures.push(`${name}: ${error}`));
+      await client.close({ drainMs: 60_000 });
+      await ended;
+    }
+    assertEquals(failures, []);
+  });
+}
+
+Deno.test("close refuses a new write while it waits for another", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const client = await connectTo(broker);
+  const { queue, group } = handlesOf(client, "workers", false);
+  const paused = queue.pause();
+  const closed = client.close({ drainMs: 60_000 });
+  const late = [() => queue.resume(), () => queue.add(1), () => group.seek("latest")];
+  await Promise.all([paused, closed, ...late.map((write) => assertRejects(write, ClosedError))]);
+});
