@@ -20,7 +20,7 @@ own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simul
 # `crashes` runs these with every fault, so `scenarios` need not run their sample.
 crash_tests=(tests/simulation/{storage,raft/journal_test.ts})
 # The gate runs these, so `scenarios` need not.
-found_faults=(tests/simulation/{service,failed_seeds_test.ts})
+found_faults=(tests/simulation/{service,maintenance,failed_seeds_test.ts})
 
 # A failure in this lane ends the run.
 step format gate first - deno fmt --check
@@ -85,6 +85,7 @@ step upgrade full quiet python deno task test-upgrade
 step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 1 --jobs 1
+step sim-maintenance gate idle - deno task sim maintenance --jobs 1
 step sim-backup gate idle - deno task sim-backup --seeds 20
 step sim-mirror gate idle - deno task sim-mirror --seeds 100
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
@@ -97,12 +98,15 @@ step raft-seeds full idle - deno task sim --seed "$new_seed" --seeds 90
 step replication-seeds full idle - deno task sim replication --seed "$new_seed" --seeds 90
 step cluster-seeds full idle - deno task sim cluster --seed "$new_seed" --seeds 6 --jobs 1
 step service-seeds full idle - deno task sim service --seed "$new_seed" --seeds 100 --jobs 1
+step maintenance-seeds full idle - \
+  deno task sim maintenance --seed "$new_seed" --seeds 4 --jobs 1
 step backup-seeds full idle - deno task sim-backup --seed "$new_seed" --seeds 400
 step mirror-seeds full idle - deno task sim-mirror --seed "$new_seed"
 step raft-search nightly idle - deno task sim --seed "$new_seed" --minutes 30
 step replication-search nightly idle - deno task sim replication --seed "$new_seed" --minutes 30
 step cluster-search nightly idle - deno task sim cluster --seed "$new_seed" --minutes 60
 step service-search nightly idle - deno task sim service --seed "$new_seed" --minutes 60
+step maintenance-search nightly idle - deno task sim maintenance --seed "$new_seed" --minutes 30
 step backup-search nightly idle - deno task sim-backup --seed "$new_seed"
 step cluster-mutants nightly idle - deno task sim cluster --mutants
 step raft-mutants nightly idle - deno task sim --mutants

@@ -1,7 +1,7 @@
 // Command line of the simulations: Raft by default, or shard replication with `replication`. Runs
 // one seed, or many on every core, and prints a failing seed with the command that replays it.
 // `--mutants` removes safeguards. `--crashes` simulates two power losses, and each disk fault, at
-// every point of every log. `cluster` and `service` simulate whole brokers, with own flags.
+// every point of every log. `cluster`, `service` and `maintenance` simulate whole brokers.
 // deno-lint-ignore-file no-console -- a command that prints what came of it
 
 import { parseArgs } from "node:util";
@@ -17,6 +17,7 @@ if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
   console.log(`Usage: deno task sim [${Object.keys(SUBJECTS).join(" | ")}] [FLAG...]
        deno task sim cluster [FLAG...]   (flags: tests/simulation/cluster/README.md)
        deno task sim service [FLAG...]   (flags: tests/simulation/service/README.md)
+       deno task sim maintenance [FLAG...]   (flags: tests/simulation/maintenance/README.md)
 
   --seed N        the first seed (default 1)
   --seeds N       how many seeds to run (default 200)
@@ -37,12 +38,14 @@ function refuseFlag(error: unknown): never {
   Deno.exit(2);
 }
 
-if (Deno.args[0] === "cluster") {
-  const { main } = await import("./cluster/main.ts");
-  Deno.exit(await main(Deno.args.slice(1)).catch(refuseFlag));
-}
-if (Deno.args[0] === "service") {
-  const { main } = await import("./service/main.ts");
+const OF_CLUSTERS = new Map([
+  ["cluster", () => import("./cluster/main.ts")],
+  ["service", () => import("./service/main.ts")],
+  ["maintenance", () => import("./maintenance/main.ts")],
+]);
+const load = OF_CLUSTERS.get(Deno.args[0] ?? "");
+if (load !== undefined) {
+  const { main } = await load();
   Deno.exit(await main(Deno.args.slice(1)).catch(refuseFlag));
 }
 
@@ -59,9 +62,8 @@ const { values, positionals } = parseArgs({
 });
 const subject = (positionals[0] ?? "raft") as Subject;
 if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
-  console.error(
-    `What is simulated is one of cluster, service, ${Object.keys(SUBJECTS).join(", ")}`,
-  );
+  const names = [...OF_CLUSTERS.keys(), ...Object.keys(SUBJECTS)];
+  console.error(`What is simulated is one of ${names.join(", ")}`);
   Deno.exit(2);
 }
 if (values.crashes) {

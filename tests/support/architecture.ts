@@ -89,8 +89,12 @@ const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/
 const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
 
 /** Files that may import package internals, because they assemble servers in one process. */
-const SIMULATED_SERVERS =
-  /^tests\/(simulation\/cluster\/(broker|control_plane)|support\/memory_broker)\.ts$/;
+const SIMULATED_SERVERS = [
+  "tests/simulation/cluster/broker.ts",
+  "tests/simulation/cluster/control_plane.ts",
+  "tests/simulation/maintenance/calls/http.ts",
+  "tests/support/memory_broker.ts",
+];
 
 /** Entry points by name, as `@felix/wire` or `@felix/broker/config`, from each `deno.json`. */
 export function entryPoints(files: readonly RepositoryFile[]): Set<string> {
@@ -129,7 +133,7 @@ function checkFileImport(from: string, to: string): string | null {
   }
   const pkg = packageOf(from);
   const target = packageOf(to);
-  if (target === pkg || SIMULATED_SERVERS.test(from)) return null;
+  if (target === pkg || SIMULATED_SERVERS.includes(from)) return null;
   if (target !== null && SUBPACKAGES.includes(target) && target.startsWith(`${pkg}/`)) return null;
   if (from.startsWith("tests/support/") && ENTRY_PARTS.some((part) => to.startsWith(part))) {
     return null;

@@ -174,10 +174,10 @@ export class SimulatedCluster {
   }
 
   /** Creates a stream from the profile; `fields` override the REST request. */
-  async createStream(stream: string, fields: object = {}): Promise<void> {
+  async createStream(stream: string, fields: object = {}, namespace = NAMESPACE): Promise<void> {
     const durable = { kind: "Stream", delivery: "AtLeastOnce", durable: true };
     const body = { stream, ...durable, ...this.#shape, ...fields };
-    await this.plane.ask("POST", `${RESOURCES}/streams`, body);
+    await this.plane.ask("POST", `/v1/tenants/${TENANT}/namespaces/${namespace}/streams`, body);
   }
 
   async deleteStream(stream: string): Promise<void> {

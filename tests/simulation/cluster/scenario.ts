@@ -17,7 +17,7 @@ export interface Setup {
 
 /** A test script for a simulated cluster that has live brokers and no streams; throws to fail. */
 export interface Scenario extends Setup {
-  run(cluster: SimulatedCluster): Promise<void>;
+  run(cluster: SimulatedCluster): Promise<unknown>;
 }
 
 export type Scenarios = Readonly<Record<string, Scenario>>;

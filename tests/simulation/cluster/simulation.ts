@@ -3,6 +3,7 @@
 
 import { describeHistory } from "../../history/report.ts";
 import { PollTimeout, sleep } from "../../support/poll.ts";
+import type { MaintenanceTask } from "../maintenance/runs.ts";
 import { Random } from "../random.ts";
 import { serviceScenario, type ServiceTask } from "../service/service.ts";
 import { SCRATCH, SimulatedCluster } from "./cluster.ts";
@@ -31,7 +32,7 @@ export interface Task {
 }
 
 /** Anything that the simulated cluster runs. */
-export type AnyTask = Task | ScenarioTask | ServiceTask;
+export type AnyTask = Task | ScenarioTask | ServiceTask | MaintenanceTask;
 
 export interface Outcome {
   readonly timeline: readonly string[];
@@ -42,6 +43,8 @@ export interface Outcome {
   readonly operations: number;
   /** Digest of the trace and the history. */
   readonly digest: string;
+  /** What a scenario has returned. */
+  readonly result?: unknown;
 }
 
 const ASSIGNMENT_POLL_MS = 500;
@@ -94,20 +97,27 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   };
 }
 
+async function scenarioOf(task: Exclude<AnyTask, Task>): Promise<Scenario> {
+  if ("plan" in task) return serviceScenario(task.plan);
+  if (!("run" in task)) return (await import(task.module)).SCENARIOS[task.name];
+  // Only its own seeds load the gateway and the adapters.
+  const { maintenanceScenario } = await import("../maintenance/runs.ts");
+  return maintenanceScenario(task.run);
+}
+
 export async function play(
-  task: ScenarioTask | ServiceTask,
+  task: Exclude<AnyTask, Task>,
   print: (line: string) => void,
 ): Promise<Outcome> {
-  const scenario: Scenario = "plan" in task
-    ? serviceScenario(task.plan)
-    : (await import(task.module)).SCENARIOS[task.name];
+  const scenario = await scenarioOf(task);
   const profile = { ...SCENARIO_PROFILE, ...scenario.profile };
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
   scheduler.startMs = scenario.startMs ?? scheduler.startMs;
   const cluster = new SimulatedCluster(scheduler, profile, scenario.settings);
-  await drive(cluster, OVERTIME_MS + (scenario.pausesMs ?? 0), () => {
+  let result: unknown;
+  await drive(cluster, OVERTIME_MS + (scenario.pausesMs ?? 0), async () => {
     void watchAssignments(cluster, []);
-    return scenario.run(cluster);
+    result = await scenario.run(cluster);
   });
   const { violations, events } = scheduler;
   return {
@@ -116,6 +126,7 @@ export async function play(
     simulatedMs: events.now,
     operations: 0,
     digest: scheduler.digest([]),
+    result,
   };
 }
 

@@ -1,0 +1,34 @@
+// Whether a row that lasts has seen the same under maintenance: equal values, at times that are no
+// earlier and only a little later.
+
+import { isDeepStrictEqual } from "node:util";
+import { isFailure, LATE_MS } from "./answer.ts";
+import type { Time } from "./durations/row.ts";
+
+/** The calls with which two runs begin differ by this much. */
+const JITTER_MS = 250;
+/** A new leader allows for the old one's clock in a rate window of a minute or less. */
+const SHORT_WINDOW = { row: /, of a minute$/, lateMs: 10_000 };
+
+/** Takes the times out of an answer. */
+function split(answer: string): { readonly values: unknown; readonly times: Time[] } {
+  const times: Time[] = [];
+  const values = JSON.parse(answer, (_key, value) => {
+    if (value?.atMs === undefined) return value;
+    times.push(value);
+    return "a time";
+  });
+  return { values, times };
+}
+
+export function isSameDuration(row: string, answer: string, control: string): boolean {
+  if (isFailure(answer) || isFailure(control)) return false;
+  const seen = split(answer);
+  const expected = split(control);
+  const lateMs = LATE_MS + (SHORT_WINDOW.row.test(row) ? SHORT_WINDOW.lateMs : 0);
+  return isDeepStrictEqual(seen.values, expected.values) && seen.times.every(({ atMs }, index) => {
+    const undisturbed = expected.times[index]!;
+    const earliestMs = undisturbed.dueMs ?? undisturbed.atMs - JITTER_MS;
+    return atMs >= earliestMs && atMs <= undisturbed.atMs + lateMs;
+  });
+}
