@@ -62,7 +62,8 @@ step compatibility gate clusters - deno task test --slow tests/compatibility
 step rehearsal gate clusters npm deno task rehearse
 step rehearsal-full full clusters npm deno task rehearse --rest
 step browser full clusters python,chromium,nginx deno task test tests/browser
-step deploy full clusters npm,helm,promtool deno task test tests/deploy --ignore="$kubernetes"
+step deploy full clusters npm,helm,promtool,rclone \
+  deno task test tests/deploy --ignore="$kubernetes"
 step kubernetes full clusters helm,kubectl,etcd,kube-apiserver deno task test "$kubernetes"
 step locks full clusters go deno task test-locks
 step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres,bundles deno task test-kafka

@@ -1,7 +1,7 @@
 # Provides the programs that the steps of `.ci/run` need. `fetch_NAME` installs a program that is
 # missing or too old, and never starts a server.
 
-for folder in {helm,go,actionlint,etcd,kubectl,kubernetes}/bin usr/bin usr/sbin; do
+for folder in {helm,go,actionlint,etcd,kubectl,kubernetes,rclone}/bin usr/bin usr/sbin; do
   PATH="$scratch/$folder:$PATH"
 done
 
@@ -100,6 +100,7 @@ fetch_postgres() {
 }
 
 # Redis is installed without its service, which is a package of its own.
+fetch_rclone() { conda_install rclone rclone; }
 fetch_redis-server() {
   apt_install redis-tools && mkdir -p "$scratch/usr/bin" &&
     ln -s /usr/bin/redis-check-rdb "$scratch/usr/bin/redis-server"

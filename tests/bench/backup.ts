@@ -1,11 +1,13 @@
 // Backup and restore of one broker, compared with `cp` of its data directory, with the peak memory
 // of the command and the broker (Linux): `deno task bench backup [MIB] [RECORD_BYTES] [ROUNDS]`.
+// Then the age of a follower's newest backup.
 
 import { connectTo } from "../support/dev_client.ts";
 import { print } from "../support/print.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
+import { printBackupAges } from "./backup_age.ts";
 import { bareTlsRate } from "./bare_tls.ts";
 import { median } from "./statistics.ts";
 
@@ -68,3 +70,4 @@ for (let round = 1; round <= rounds; round++) {
 for (const [verb, all] of Object.entries(ratios)) {
   print(`${verb}: ${median(all)!.toFixed(2)} x cp (median of ${rounds} rounds)`);
 }
+await printBackupAges(5 * rounds);

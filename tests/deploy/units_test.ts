@@ -25,7 +25,7 @@ Deno.test("the systemd units use the commands and settings of docs/cluster-manua
 
 testWith("systemd-analyze", "systemd accepts the unit files", async () => {
   await using folder = await temporaryFolder();
-  const units = [...SERVERS, "server", "mirror"];
+  const units = [...SERVERS, "server", "mirror", "backup"];
   const paths = units.map((server) => `${folder.path}/felix-${server}.service`);
   for (const [at, server] of units.entries()) {
     const unit = await read(`deploy/felix-${server}.service`);

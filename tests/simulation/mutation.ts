@@ -3,6 +3,7 @@
 
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
+import { MUTANTS as BACKUP } from "./backup/mutants.ts";
 import { MUTANTS as CLUSTER } from "./cluster/mutants.ts";
 import { MUTANTS as MIRROR } from "./mirror/mutants.ts";
 import type { Mutant } from "./mutant.ts";
@@ -19,6 +20,7 @@ export const PLACES = {
   },
   cluster: { mutants: CLUSTER, folder: "broker", scenarios: "tests/simulation/cluster/scenarios" },
   mirror: { mutants: MIRROR, folder: "client/cli/mirror", scenarios: "client/cli/mirror/" },
+  backup: { mutants: BACKUP, folder: "client/cli/backup", scenarios: "client/cli/backup/" },
 } as const;
 
 type Subject = keyof typeof PLACES;
@@ -55,8 +57,8 @@ export function failureIn(output: string): Failure {
 function argumentsOf(subject: Subject, profile: string | null, seed: number, count = 1): string[] {
   const flags = ["--no-check", "--allow-read"];
   if (profile === null) return ["test", ...flags, "--fail-fast", PLACES[subject].scenarios];
-  if (subject === "mirror") {
-    const model = "client/cli/mirror/testing/main.ts";
+  if (subject === "mirror" || subject === "backup") {
+    const model = `${PLACES[subject].folder}/testing/main.ts`;
     return ["run", ...flags, model, "--fail-fast", `--seed=${seed}`, `--seeds=${count}`];
   }
   const selection = subject === "cluster" ? ["--fail-fast", "--scenario"] : ["--profile"];

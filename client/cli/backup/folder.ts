@@ -12,6 +12,9 @@ import type { Volume } from "./volume.ts";
 const MANIFEST_NAME = /^backup-(\d+)\.json$/;
 const DATA = "data";
 const LOCK = "lock";
+/** A follower holds a shared lock on this file for as long as it runs. */
+const FOLLOWER = "follower";
+const PIN_NAME = /^restoring-(\d+)$/;
 /** The checkpoint of an interrupted backup. */
 const PARTIAL = "partial.json";
 /**
@@ -23,10 +26,8 @@ export class BackupFolder {
   constructor(readonly path: string, readonly volume: Volume) {}
 
   /** Lists the numbers of the backups in the directory, oldest first. */
-  async numbers(): Promise<number[]> {
-    const names = await this.volume.list(this.path);
-    return names.flatMap((name) => MANIFEST_NAME.exec(name)?.[1] ?? []).map(Number)
-      .sort((one, other) => one - other);
+  numbers(): Promise<number[]> {
+    return this.#numbered(MANIFEST_NAME);
   }
 
   /**
@@ -52,16 +53,18 @@ export class BackupFolder {
   }
 
   /** The backups whose manifests are intact, oldest first. */
-  async usable(): Promise<Manifest[]> {
-    const manifests: Manifest[] = [];
-    for (const number of await this.numbers()) {
-      const manifest = await this.#manifest(number).catch((error) => {
-        asDamage(error);
-        return null;
-      });
-      if (manifest !== null) manifests.push(manifest);
-    }
-    return manifests;
+  usable(): Promise<Manifest[]> {
+    return this.#backTo(() => false);
+  }
+
+  /** The newest backup whose manifest is intact. */
+  async newest(): Promise<Manifest | undefined> {
+    return (await this.#backTo(() => true))[0];
+  }
+
+  /** The newest intact backup that is not quick, and the quick ones after it. */
+  recent(): Promise<Manifest[]> {
+    return this.#backTo(({ quick }) => !quick);
   }
 
   /** Reads `pieces`, and returns the error of the first that is damaged. */
@@ -128,19 +131,52 @@ export class BackupFolder {
     if (sum !== piece.crc32) throw damaged(`${path} fails its checksum`);
   }
 
-  /** Creates the folder if needed, and locks it against other writers until disposed. */
+  /**
+   * Creates the folder if needed, and locks it against other writers until disposed. Waits for the
+   * lock if a follower runs.
+   */
   async lock(): Promise<Disposable> {
-    const names = await this.volume.list(this.path);
-    const isOurs = names.some((name) => name === LOCK || MANIFEST_NAME.test(name));
-    if (!isOurs && names.some((name) => name !== DATA && !/^(\.|lost\+found$)/.test(name))) {
-      usageError(`${this.path} holds other files: give a new or empty directory`);
-    }
-    await this.volume.makeDirectory(join(this.path, DATA));
-    const lock = await this.volume.tryLock(join(this.path, LOCK));
+    await this.#prepare();
+    const lock = await this.tryLock();
     if (lock !== null) return lock;
+    if (await this.isFollowed()) return await this.volume.lock(join(this.path, LOCK));
     const message = `another backup is being written to ${this.path}, or it is being pruned: ` +
       "wait until that has finished";
     throw new FelixError("backup_locked", { message, operation: "backup" });
+  }
+
+  /** Locks an existing folder against other writers; `null` if it is locked already. */
+  tryLock(): Promise<Disposable | null> {
+    return this.volume.tryLock(join(this.path, LOCK));
+  }
+
+  /** Creates the folder if needed, and shows until disposal that a follower runs. */
+  async markFollowed(): Promise<Disposable | null> {
+    await this.#prepare();
+    for (const name of [LOCK, FOLLOWER]) await this.#touch(name);
+    return await this.volume.share(join(this.path, FOLLOWER));
+  }
+
+  /** Whether a follower runs. */
+  async isFollowed(): Promise<boolean> {
+    if (!await this.#wasFollowed()) return false;
+    using probe = await this.volume.tryLock(join(this.path, FOLLOWER));
+    return probe === null;
+  }
+
+  /** The numbers of the backups whose restore is unfinished, oldest first. */
+  pinned(): Promise<number[]> {
+    return this.#numbered(PIN_NAME);
+  }
+
+  /** Keeps a follower from replacing a backup, if the folder has ever had one. */
+  async pin(number: number): Promise<void> {
+    if (await this.#wasFollowed()) await this.#touch(`restoring-${number}`);
+  }
+
+  async unpin(number: number): Promise<void> {
+    if (!(await this.pinned()).includes(number)) return;
+    await this.volume.remove(join(this.path, `restoring-${number}`));
   }
 
   /** The logs that an interrupted backup had copied. */
@@ -168,8 +204,10 @@ export class BackupFolder {
   /** Deletes a backup's manifest. Returns `false` if the backup is open. */
   async remove(number: number): Promise<boolean> {
     using lock = await this.volume.tryLock(this.#manifestPath(number));
-    if (lock !== null) await this.volume.remove(this.#manifestPath(number));
-    return lock !== null;
+    if (lock === null) return false;
+    await this.unpin(number);
+    await this.volume.remove(this.#manifestPath(number));
+    return true;
   }
 
   /** Deletes all data but that of `needed`, and returns the number of bytes freed. */
@@ -191,6 +229,46 @@ export class BackupFolder {
       freedBytes += spareBytes;
     }
     return freedBytes;
+  }
+
+  async #prepare(): Promise<void> {
+    const names = await this.volume.list(this.path);
+    const isOurs = names.some((name) => name === LOCK || MANIFEST_NAME.test(name));
+    if (!isOurs && names.some((name) => name !== DATA && !/^(\.|lost\+found$)/.test(name))) {
+      usageError(`${this.path} holds other files: give a new or empty directory`);
+    }
+    await this.volume.makeDirectory(join(this.path, DATA));
+  }
+
+  async #touch(name: string): Promise<void> {
+    const file = await this.volume.append(join(this.path, name));
+    file.close();
+  }
+
+  async #wasFollowed(): Promise<boolean> {
+    return await this.volume.size(join(this.path, FOLLOWER)) >= 0;
+  }
+
+  /** The numbers in the names that match `form`, in ascending order. */
+  async #numbered(form: RegExp): Promise<number[]> {
+    const names = await this.volume.list(this.path);
+    return names.flatMap((name) => form.exec(name)?.[1] ?? []).map(Number)
+      .sort((one, other) => one - other);
+  }
+
+  /** The intact manifests from the newest that `isFirst` accepts, or else all; oldest first. */
+  async #backTo(isFirst: (manifest: Manifest) => boolean): Promise<Manifest[]> {
+    const manifests: Manifest[] = [];
+    for (const number of (await this.numbers()).reverse()) {
+      const manifest = await this.#manifest(number).catch((error) => {
+        asDamage(error);
+        return null;
+      });
+      if (manifest === null) continue;
+      manifests.unshift(manifest);
+      if (isFirst(manifest)) break;
+    }
+    return manifests;
   }
 
   #manifestPath(number: number): string {

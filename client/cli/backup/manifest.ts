@@ -75,6 +75,10 @@ export interface Manifest {
   readonly shards: Readonly<Record<string, readonly SavedLog[]>>;
   /** Labels of the shards that were unavailable; their data is the previous backup's, or empty. */
   readonly outdated: readonly string[];
+  /** Labels of the shards that may end at another moment than the rest, if there are any. */
+  readonly skewed?: readonly string[];
+  /** Marks a follower's backup that a later one replaces. It does not count for `--keep`. */
+  readonly quick?: true;
 }
 
 export function kindOf({ stream }: Resource): "stream" | "cache" {

@@ -14,12 +14,16 @@ export interface Pruned {
   readonly retained: readonly { readonly backup: number; readonly reason: string }[];
 }
 
-/** Deletes all but the newest `keep` backups of a locked folder, and the data that none needs. */
+/**
+ * Deletes all but the newest `keep` backups of a locked folder, and the data that none needs. Quick
+ * backups do not count.
+ */
 export async function prune(folder: BackupFolder, keep: number): Promise<Pruned> {
-  const usable = await folder.usable();
-  const kept = usable.slice(-keep);
-  const oldest = usable.at(-keep)?.number ?? 0;
-  const deleted = [] as number[];
+  const all = await folder.usable();
+  const deleted = await dropReplaced(folder, all);
+  const usable = all.filter(({ number }) => !deleted.includes(number));
+  const oldest = usable.filter(({ quick }) => !quick).at(-keep)?.number ?? 0;
+  const kept = usable.filter(({ number }) => number >= oldest);
   const retained = [] as Pruned["retained"][number][];
   const checked = new Map<string, boolean>();
   const areIntact = async (pieces: readonly Piece[]): Promise<boolean> => {
@@ -41,7 +45,7 @@ export async function prune(folder: BackupFolder, keep: number): Promise<Pruned>
       const last = manifest && await lastGoodCopy(manifest, kept, areIntact);
       const left = manifest && leftBehind(manifest, kept);
       if ((last ?? left) === undefined && await folder.remove(backup)) {
-        deleted.unshift(backup);
+        deleted.push(backup);
         continue;
       }
       reason = last
@@ -54,9 +58,46 @@ export async function prune(folder: BackupFolder, keep: number): Promise<Pruned>
     if (manifest === undefined) knowsAllFiles = false;
     else kept.unshift(manifest);
   }
-  if (!knowsAllFiles) return { deleted, freedBytes: 0, retained };
+  deleted.sort((one, other) => one - other);
+  const freedBytes = knowsAllFiles ? await removeDataOutside(folder, kept) : 0;
+  return { deleted, freedBytes, retained };
+}
+
+/**
+ * Deletes the manifests of the quick backups that a later one of `manifests` (oldest first) has
+ * replaced, and returns their numbers.
+ */
+export async function dropReplaced(
+  folder: BackupFolder,
+  manifests: readonly Manifest[],
+): Promise<number[]> {
+  const deleted: number[] = [];
+  for (const [at, old] of manifests.entries()) {
+    if (!old.quick) continue;
+    const later = manifests.slice(at + 1);
+    if (!later.some((each) => replaces(each, old)) || leftBehind(old, later)) continue;
+    if ((await folder.pinned()).includes(old.number)) continue;
+    if (await folder.remove(old.number)) deleted.push(old.number);
+  }
+  return deleted;
+}
+
+/** Deletes the data that no backup of a locked folder needs, unless a manifest is damaged. */
+export async function sweep(folder: BackupFolder): Promise<void> {
+  const usable = await folder.usable();
+  if (usable.length === (await folder.numbers()).length) await removeDataOutside(folder, usable);
+}
+
+async function removeDataOutside(folder: BackupFolder, kept: readonly Manifest[]): Promise<number> {
   const needed = [...kept.map(({ shards }) => shards), await folder.partial()].flatMap(piecesOf);
-  return { deleted, freedBytes: await folder.removeDataExcept(needed), retained };
+  return await folder.removeDataExcept(needed);
+}
+
+/** Whether a later backup makes a quick one needless. */
+function replaces(later: Manifest, old: Manifest): boolean {
+  if (old.outdated.length > 0) return true;
+  if (later.outdated.length > 0) return false;
+  return later.skewed === undefined || old.skewed !== undefined || !later.quick;
 }
 
 /**

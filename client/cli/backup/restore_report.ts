@@ -21,6 +21,7 @@ export async function missingAfter(
   steps: readonly Step[],
 ): Promise<Missing[]> {
   const missing: Missing[] = [];
+  let complete: string | undefined;
   for (const step of steps) {
     const { source, target, problem } = step;
     const name = labelOf(target);
@@ -37,11 +38,20 @@ export async function missingAfter(
     } else if (outdated.length > 0) {
       const reason = `${outdated.join(", ")} was unavailable when this backup was taken`;
       const advice = "It is served with the records of an earlier backup, if any. " +
-        `felix backup list ${folder.path} shows which backups are complete`;
+        (complete ??= await newestComplete(folder));
       missing.push({ name, reason, advice });
     }
   }
   return missing;
+}
+
+/** A sentence that names the newest complete backup, preferring one that ends at one moment. */
+export async function newestComplete(folder: BackupFolder): Promise<string> {
+  const complete = (await folder.usable()).filter(({ outdated }) => outdated.length === 0);
+  const best = complete.findLast(({ skewed }) => skewed === undefined) ?? complete.at(-1);
+  if (best === undefined) return "No backup here is complete";
+  const kind = best === complete.at(-1) ? "complete backup" : "backup of one moment";
+  return `The newest ${kind} is that of ${best.started_at}: --backup ${best.number}`;
 }
 
 async function otherCopy(folder: BackupFolder, manifest: Manifest, step: Step): Promise<string> {

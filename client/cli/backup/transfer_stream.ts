@@ -70,7 +70,7 @@ export class TransferStream implements Disposable {
   }
 
   /** The next response, which has to be a page. Its records are valid until the next call. */
-  async page(): Promise<{ records: Uint8Array; next: number; fingerprint: number }> {
+  async page(): Promise<{ records: Uint8Array; next: number }> {
     if (this.#lastPage !== null) this.#spare.push(this.#lastPage.buffer);
     this.#lastPage = null;
     const bytes = await this.#next();
@@ -78,8 +78,7 @@ export class TransferStream implements Disposable {
     this.#lastPage = bytes;
     const view = new DataView(bytes.buffer);
     const next = Number(view.getBigUint64(0));
-    const fingerprint = view.getUint32(8);
-    return { records: bytes.subarray(12), next, fingerprint };
+    return { records: bytes.subarray(12), next };
   }
 
   [Symbol.dispose](): void {

@@ -31,6 +31,8 @@ export interface Volume {
   syncDirectory(path: string): Promise<void>;
   /** Locks a file exclusively, and creates it if needed; `null` if it is locked already. */
   tryLock(path: string): Promise<Disposable | null>;
+  /** Waits for an exclusive lock on a file, and creates it if needed. */
+  lock(path: string): Promise<Disposable>;
   /** Waits for a shared lock, which needs no write access; `null` if the file is missing. */
   share(path: string): Promise<Disposable | null>;
   /** Random bytes in hexadecimal, for names that are never used twice. */
@@ -66,6 +68,11 @@ export const LOCAL_VOLUME: Volume = {
     if (await file.tryLock(true)) return file;
     file.close();
     return null;
+  },
+  async lock(path) {
+    const file = await Deno.open(path, { create: true, write: true });
+    await file.lock(true);
+    return file;
   },
   async share(path) {
     const file = await orElse(Deno.open(path), null);

@@ -40,6 +40,13 @@ export class MemoryVolume {
       process.locks.add(release);
       return { [Symbol.dispose]: release };
     };
+    const tryLock = (path: string) =>
+      step(() => {
+        const file = this.#open(path);
+        if (file.isLocked || file.readers > 0) return null;
+        file.isLocked = true;
+        return lock(() => file.isLocked = false);
+      });
     return {
       list: (path) =>
         step(() =>
@@ -94,13 +101,13 @@ export class MemoryVolume {
       remove: (path) => step(() => void (observer.removing(path), files.delete(path))),
       makeDirectory: () => process.step(),
       syncDirectory: () => process.step(),
-      tryLock: (path) =>
-        step(() => {
-          const file = this.#open(path);
-          if (file.isLocked || file.readers > 0) return null;
-          file.isLocked = true;
-          return lock(() => file.isLocked = false);
-        }),
+      tryLock,
+      async lock(path) {
+        for (;;) {
+          const held = await tryLock(path);
+          if (held !== null) return held;
+        }
+      },
       async share(path) {
         const file = await step(() => files.get(path));
         if (file === undefined) return null;

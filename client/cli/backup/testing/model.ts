@@ -226,7 +226,9 @@ class Sequence {
       },
       removing: (path) => this.#damagedAt < startedAt && this.#checkRemoval(path),
     });
-    const commands = backupCommands({ volume, open: () => Promise.resolve(cluster.site(process)) });
+    const clock = { nowMs: () => this.#counter / 1000, sleep: () => process.step() };
+    const open = () => Promise.resolve(cluster.site(process));
+    const commands = backupCommands({ volume, clock, open });
     let [out, error] = ["", null as FelixError | null];
     const host = { out: (text: string) => out += text, err() {} } as unknown as CommandHost;
     const parsed = parseCommandLine(commands, ["backup", ...line.split(" "), "--json"]);

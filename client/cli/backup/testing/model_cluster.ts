@@ -1,9 +1,9 @@
-// The cluster of the backup model: streams of one log a shard, behind the requests of
+// The cluster of the backup model: streams and their journals, behind the requests of
 // spec/backup.md §1, §3 and §4. It remembers trimmed records, so that checks can compare with them.
 
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
-import type { BackupLog, BackupShard, Message } from "@felix/wire";
+import type { BackupLog, BackupShard, HeldLog, Message } from "@felix/wire";
 import { FelixError } from "../../../errors/felix_error.ts";
 import type { Metadata, Resource } from "../manifest.ts";
 import type { Site, TransferPlan } from "../site.ts";
@@ -18,6 +18,10 @@ export interface ModelLog {
   /** By offset. A restored log has none below its first base. */
   records: Buffer[];
   isDown?: boolean;
+  /** The generations of the shard's leaders. */
+  epochs?: BackupLog["epochs"];
+  /** The shard's second log, which only backups read. */
+  journal?: ModelLog;
   /** The broker to which a restore has sent the log. */
   holder?: string | undefined;
 }
@@ -35,6 +39,8 @@ export class ModelCluster {
   readonly entries = new Map<string, Metadata["entries"][number]>();
   /** The uploads that the first broker receives before it dies, and a spare one takes over. */
   uploadsUntilDeath = Infinity;
+  /** Called before each request and each page, so that a test can change the cluster there. */
+  onRequest = (): void => {};
   #broker = "first";
   readonly #unique: Counter;
 
@@ -50,19 +56,24 @@ export class ModelCluster {
     return this.streams.get(resource.stream!)!;
   }
 
-  append({ records }: ModelLog): void {
+  /** Appends a record, and returns it. By default the records' times ascend. */
+  append({ records }: ModelLog, micros: number = this.#unique()): Buffer {
     const record = Buffer.alloc(RECORD_BYTES);
     record.writeUInt32BE(RECORD_BYTES - 28, 0);
     record.writeUInt32BE(records.length, 8);
+    record.writeBigUInt64BE(BigInt(micros), 12);
     record.writeUInt32BE(this.#unique(), 28);
+    record.writeUInt32BE(crc32(record.subarray(28)), 24);
     record.writeUInt32BE(crc32(record.subarray(0, -4)), RECORD_BYTES - 4);
     records.push(record);
+    return record;
   }
 
   /** The cluster as `process` reaches it. */
   site(process: Process): Site {
     const step = async () => {
       await process.step();
+      this.onRequest();
       if (process.isCutOff) throw failure("unauthenticated");
     };
     const metadata = async (): Promise<Metadata> => {
@@ -145,20 +156,41 @@ export class ModelCluster {
       log.holder = plan.address;
       return run(upload(log, check), {});
     }
-    const [{ base, records }, next, [held]] = [log, log.records.length, request.held];
-    const fingerprintAt = (end: number) => records[end - 1]!.readUInt32BE(RECORD_BYTES - 4);
-    const known = Number(held?.next ?? 0);
-    const continues = known > base && known <= next && fingerprintAt(known) === held!.fingerprint;
-    let position = continues ? known : base;
+    const named = [["groups", log.journal], ["streams", log]] as const;
+    const snapshots = named.flatMap(([name, each]) =>
+      each?.records.length ? snapshotOf(name, each, log.epochs ?? [], request.held) : []
+    );
+    const pages = snapshots.flatMap(({ pages }) => pages);
     const page = async () => {
       await check();
-      const bytes = Buffer.concat(records.slice(position, position = Math.min(next, position + 3)));
-      return { records: bytes, next: position, fingerprint: fingerprintAt(position) };
+      return pages.shift();
     };
-    const first = continues ? BigInt(known) : undefined;
-    const opened = { log: "streams", base: BigInt(base), next: BigInt(next), epochs: [], first };
-    return run({ send() {}, page }, { logs: next === 0 ? [] : [opened] });
+    return run({ send() {}, page }, { logs: snapshots.map(({ opened }) => opened) });
   }
+}
+
+/** What a broker announces of a log, and the pages that it then sends. */
+function snapshotOf(
+  log: BackupLog["log"],
+  { base, records }: ModelLog,
+  epochs: BackupLog["epochs"],
+  allHeld: readonly HeldLog[],
+) {
+  const held = allHeld.find((each) => each.log === log);
+  const known = Number(held?.next ?? 0);
+  const last = known > base ? records[known - 1] : undefined;
+  const continues = last !== undefined &&
+    crc32(last.subarray(24, 28), crc32(last.subarray(0, 20))) === held?.fingerprint;
+  const pages = [];
+  for (let at = continues ? known : base; at < records.length; at += 3) {
+    const next = Math.min(records.length, at + 3);
+    pages.push({ records: Buffer.concat(records.slice(at, next)), next });
+  }
+  const first = continues ? BigInt(known) : undefined;
+  return {
+    opened: { log, base: BigInt(base), next: BigInt(records.length), epochs, first },
+    pages,
+  };
 }
 
 /** A transfer stream that verifies records, and installs them in `log` at the commit. */
