@@ -77,6 +77,7 @@ fetch_mvn() { apt_install maven; }
 fetch_nginx() { apt_unpack nginx; }
 fetch_npm() { echo "Install Node.js 20.16 or later, with npm." && false; }
 fetch_promtool() { apt_unpack promtool || apt_unpack prometheus; }
+fetch_rclone() { conda_install rclone rclone; }
 fetch_python() { apt_install python3 python3-venv; }
 fetch_wine() { echo "Install Wine 10. V8 does not start under Debian 12's Wine 8." && false; }
 
@@ -100,7 +101,6 @@ fetch_postgres() {
 }
 
 # Redis is installed without its service, which is a package of its own.
-fetch_rclone() { conda_install rclone rclone; }
 fetch_redis-server() {
   apt_install redis-tools && mkdir -p "$scratch/usr/bin" &&
     ln -s /usr/bin/redis-check-rdb "$scratch/usr/bin/redis-server"

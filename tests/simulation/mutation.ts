@@ -20,7 +20,11 @@ export const PLACES = {
   },
   cluster: { mutants: CLUSTER, folder: "broker", scenarios: "tests/simulation/cluster/scenarios" },
   mirror: { mutants: MIRROR, folder: "client/cli/mirror", scenarios: "client/cli/mirror/" },
-  backup: { mutants: BACKUP, folder: "client/cli/backup", scenarios: "client/cli/backup/" },
+  backup: {
+    mutants: BACKUP,
+    folder: "client/cli/backup",
+    scenarios: "client/cli/backup/follow_test.ts",
+  },
 } as const;
 
 type Subject = keyof typeof PLACES;

@@ -23,6 +23,9 @@ export interface Running {
   stop(): Promise<void>;
 }
 
+/** Commands never yield to timers, so one that does not end would hang its test. */
+const MAX_SLEEPS = 1000;
+
 export class Scene {
   readonly volume = new MemoryVolume();
   cluster: ModelCluster = this.newCluster();
@@ -55,7 +58,12 @@ export class Scene {
       },
       removing() {},
     });
-    const sleep = (ms: number) => process.step(() => void (this.nowMs += Math.ceil(ms)));
+    let sleeps = 0;
+    const sleep = async (ms: number): Promise<void> => {
+      await process.step();
+      if (++sleeps > MAX_SLEEPS) throw new Error(`${line} does not end`);
+      this.nowMs += Math.ceil(ms);
+    };
     const open = () =>
       process.step(() => {
         this.onOpen(process);
