@@ -63,6 +63,8 @@ Deno.test("one backup an hour stays, however often the follower restarts", async
     assertEquals(kindsIn(scene), [...Array(hourly).fill("hourly"), "quick"]);
     scene.nowMs += HOUR_MS;
   }
+  await scene.run("prune DIR --keep 2");
+  assertEquals(kindsIn(scene), ["hourly", "hourly", "quick"]);
   assertMatch(await scene.run("list DIR"), /complete\n.*complete, quick\n$/);
 });
 

@@ -1,5 +1,5 @@
 // A seeded model test of the moment at which a backup ends (spec/backup.md §3.1). Programs write
-// while backups run, and each write is caused by all that were acknowledged before it, in any shard.
+// while backups run, and each write is caused by all that were acknowledged before it, anywhere.
 // Meanwhile logs are compacted, leaders change, clocks step, and streams come and go.
 
 import type { Buffer } from "node:buffer";
@@ -32,7 +32,7 @@ interface Write {
   readonly shard: Shard;
   /** The true time. */
   readonly atMs: number;
-  /** The key of an entry; `null` in a journal, which refers to the writes before it in its shard. */
+  /** The key of an entry; `null` in a journal, which refers to its shard's earlier writes. */
   readonly key: number | null;
   /** The records of its batch. */
   readonly records: readonly Buffer[];

@@ -1,5 +1,5 @@
-// A cluster, a backup directory and a clock in memory, on which tests run `felix backup`. Rule: time
-// passes only when a test moves it or a command sleeps.
+// A cluster, a backup directory and a clock in memory, on which tests run `felix backup`. Rule:
+// time passes only when a test moves it or a command sleeps.
 
 import { Buffer } from "node:buffer";
 import type { Random } from "../../../../tests/simulation/random.ts";
@@ -24,7 +24,7 @@ export interface Running {
 }
 
 /** Commands never yield to timers, so one that does not end would hang its test. */
-const MAX_SLEEPS = 1000;
+const MAX_SLEEPS = 10_000;
 
 export class Scene {
   readonly volume = new MemoryVolume();
