@@ -126,6 +126,19 @@ Deno.test("a new leader deletes the table of a job whose id has expired", async 
   assertEquals(stored(world), [[], []]);
 });
 
+Deno.test("later ids of a slow queue do not keep an archived one", async () => {
+  const world = await GroupWorld.open();
+  const ttlMs = 600_000;
+  await world.groups.configure("workers", { result_ttl_ms: ttlMs });
+  for (let offset = 0; offset < 6; offset++) {
+    await add(world, job("a", { id: `${offset}`, dedupeMs: 1000 }));
+    await world.group().ack({ offset, attempts: 1, token: (await claim(world, 1)).token });
+    for (let step = 0; step < 20; step++) await world.time.pass(10_000);
+  }
+  const { archive } = world.groups.jobs.ledger;
+  assertEquals([await archive.find("0"), (await archive.find("4"))?.id], [undefined, "4"]);
+});
+
 /** The ways in which the job with the id `a` ends. */
 const ENDS: Record<string, (world: GroupWorld) => Promise<unknown>> = {
   "completed": async (world) => {
