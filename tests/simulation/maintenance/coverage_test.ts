@@ -6,6 +6,7 @@ import { CALL_ROWS } from "./calls/caller.ts";
 import { ROUTE_IDS } from "./calls/http.ts";
 import { DURATION_ROWS } from "./durations/scenario.ts";
 import { EXCUSES, WITHOUT_ROW } from "./excuses.ts";
+import { MARGINS } from "./verdict.ts";
 
 const PAGES = ["client", "streams", "groups", "queues", "steps", "caches", "adapters"];
 const ROWS = [...CALL_ROWS, ...DURATION_ROWS].map(({ name }) => name);
@@ -40,7 +41,7 @@ Deno.test("rows and reasons name only what exists", () => {
 });
 
 Deno.test("every excused difference is stated in a guide", () => {
-  for (const { page, sentence } of EXCUSES) {
+  for (const { page, sentence } of [...EXCUSES, ...MARGINS]) {
     assert(read(page).replace(/\s+/g, " ").includes(sentence), `${page} lacks: ${sentence}`);
   }
 });

@@ -1,6 +1,8 @@
 // The differences that the guides state, and the methods that need no row.
 
+import { ADAPTER_ROWS } from "./calls/adapters.ts";
 import { CROSSED, type Difference } from "./calls/caller.ts";
+import { ONLY_RESTART } from "./calls/scenario.ts";
 
 export interface Excuse {
   /** The rows that may differ; by default, all. */
@@ -26,6 +28,18 @@ export const EXCUSES: readonly Excuse[] = [
     page: "docs/rules.md",
     sentence: "Claims are held in memory unless the group is ordered, has limits or has " +
       '`claims: "durable"`, so records that were claimed at that moment are delivered again.',
+  },
+  {
+    rows: ADAPTER_ROWS.map(({ name }) => name),
+    text: `${ONLY_RESTART}: fails with ConnectionError`,
+    page: "docs/adapters.md",
+    sentence: "Once the client knows that it is disconnected, requests fail within a second",
+  },
+  {
+    rows: ["CacheHandle.getOrSet"],
+    text: `${ONLY_RESTART}: fails with ConnectionError`,
+    page: "docs/rules.md",
+    sentence: "with a `ConnectionError` within a second once the client knows that it is",
   },
   {
     rows: ["StreamHandle.trim"],

@@ -3,12 +3,26 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { isFailure, LATE_MS } from "./answer.ts";
-import type { Time } from "./durations/row.ts";
+import { LASTS_MS, type Time } from "./durations/row.ts";
 
 /** The calls with which two runs begin differ by this much. */
 const JITTER_MS = 250;
-/** A new leader allows for the old one's clock in a rate window of a minute or less. */
-const SHORT_WINDOW = { row: /, of a minute$/, lateMs: 10_000 };
+/** The rows that the guides allow to be later still. */
+export const MARGINS = [
+  {
+    row: /, of a minute$/,
+    lateMs: 10_000,
+    page: "docs/guarantees.md",
+    sentence: "a rate window of a minute or less may last ten seconds longer",
+  },
+  {
+    // A new leader's first record may share a step with the record that the row watches.
+    row: /^retentionMs/,
+    lateMs: LASTS_MS / 8,
+    page: "docs/rules.md",
+    sentence: "The broker removes the oldest records in steps of an eighth of the limit",
+  },
+] as const;
 
 /** Takes the times out of an answer. */
 function split(answer: string): { readonly values: unknown; readonly times: Time[] } {
@@ -25,7 +39,7 @@ export function isSameDuration(row: string, answer: string, control: string): bo
   if (isFailure(answer) || isFailure(control)) return false;
   const seen = split(answer);
   const expected = split(control);
-  const lateMs = LATE_MS + (SHORT_WINDOW.row.test(row) ? SHORT_WINDOW.lateMs : 0);
+  const lateMs = LATE_MS + (MARGINS.find((margin) => margin.row.test(row))?.lateMs ?? 0);
   return isDeepStrictEqual(seen.values, expected.values) && seen.times.every(({ atMs }, index) => {
     const undisturbed = expected.times[index]!;
     const earliestMs = undisturbed.dueMs ?? undisturbed.atMs - JITTER_MS;

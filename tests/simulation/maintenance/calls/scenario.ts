@@ -13,6 +13,8 @@ import { CACHES, fill, LONE, STREAMS } from "./row.ts";
 /** The clients learn of a revocation this late, so that their requests cross it. */
 const FAR_MS = 60;
 
+export const ONLY_RESTART = "a restart of the only broker";
+
 /** Times that are up to `maxGapMs` apart, so that a broker falls idle between some of them. */
 export function moments(random: Random, maxGapMs: number): Pick<Round, "burstsMs" | "aloneMs"> {
   let atMs = 0;
@@ -45,7 +47,8 @@ export async function compareCalls(cluster: SimulatedCluster, only: string): Pro
 
   for (const broker of cluster.brokers) {
     const operation = () => restart(cluster, broker);
-    await caller.during(`a restart of ${broker.id}`, { rows, ...moments(random, 1000), operation });
+    const name = cluster.brokers.length > 1 ? `a restart of ${broker.id}` : ONLY_RESTART;
+    await caller.during(name, { rows, ...moments(random, 1000), operation });
   }
   if (cluster.brokers.length > 1) {
     for (const [resource, own] of Map.groupBy(rows, (row) => row.resource)) {

@@ -31,7 +31,7 @@ export const CACHE_ROWS: readonly Row[] = rowsOf("cache", {
     await cache.put("k", "v", TTL);
     const seen: unknown[] = [];
     follow(await cache.watch({ key: "k" }), (item) => {
-      if (item.type === "change") seen.push([item.expired, now()]);
+      if (item.type === "change") seen.push([item.expired, { ...now(), dueMs: LASTS_MS }]);
     });
     await at(END_MS);
     return seen;
