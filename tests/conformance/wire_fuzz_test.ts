@@ -20,6 +20,7 @@ import {
   WireError,
 } from "@felix/wire";
 import type { Frame } from "@felix/wire";
+import { decodeRawPublish, encodeWithRawRecords, RAW_PUBLISH } from "@felix/wire/internal";
 import { TEST_SEED } from "../support/seed.ts";
 import { vectors } from "./vectors.ts";
 
@@ -54,7 +55,20 @@ function corpus(): Uint8Array[] {
     ...read("wire_v1.json").map((vector) => vector["frame_hex"]!),
     ...read("wire_v1_malformed.json").map((vector) => vector["bytes_hex"]!),
   ].map((hex) => Uint8Array.fromHex(hex));
-  return frames.filter(({ length }) => length >= HEADER_BYTES);
+  return [...frames.filter(({ length }) => length >= HEADER_BYTES), ...rawPublishes(frames)];
+}
+
+/** The JSON batches among `frames` in the raw layout, without and with blocks. */
+function rawPublishes(frames: readonly Uint8Array[]): Uint8Array[] {
+  return frames.flatMap((bytes) => {
+    const message = unlessRefused(() => decodeMessage(bytes.subarray(HEADER_BYTES)));
+    if (message?.type !== "publish_batch") return [];
+    return [message, { ...message, blocks: message.payloads }].map((each) => {
+      const out = new ByteWriter();
+      encodeWithRawRecords(each, out);
+      return out.take();
+    });
+  });
 }
 
 const texts = new TextEncoder();
@@ -150,6 +164,10 @@ function damagedFrame(frames: readonly Uint8Array[], chance: Chance): Uint8Array
 
 /** Decodes a frame by its flags; returns a function that encodes it again. */
 function decode({ flags, payload }: Frame): (out: ByteWriter) => void {
+  if (flags === 0 && payload[0] === RAW_PUBLISH) {
+    const message = decodeRawPublish(payload);
+    return (out) => encodeWithRawRecords(message, out);
+  }
   if (flags === 0) {
     const message = decodeMessage(payload);
     return (out) => encodeMessage(message, out);
@@ -244,5 +262,6 @@ Deno.test(`${ROUNDS} damaged frames are read or refused, TEST_SEED=${TEST_SEED}`
 Deno.test("the fuzzer's round-trip check accepts the undamaged test vectors", () => {
   let read = 0;
   for (const bytes of corpus()) read += feed(bytes, new Chance(1));
+  assert(corpus().some((bytes) => bytes[HEADER_BYTES] === RAW_PUBLISH));
   assert(read >= 260, `${read} frames could be read`);
 });
