@@ -7,8 +7,8 @@ import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_t
 import type {
   BatchRecord,
   ConsumeBatchOptions,
+  ConsumeOptions,
   GroupWorker,
-  GroupWorkerOptions,
   HandlerContext,
   HandlerResult,
 } from "./worker/worker_types.ts";
@@ -202,7 +202,7 @@ export interface GroupHandle {
    */
   consume(
     handler: (claim: Claim, context: HandlerContext) => HandlerResult | Promise<HandlerResult>,
-    options?: GroupWorkerOptions,
+    options?: ConsumeOptions,
   ): GroupWorker;
 }
 

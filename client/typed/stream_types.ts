@@ -6,8 +6,8 @@ import type { GroupHandle, PollOptions, StreamGroupOptions } from "../groups/gro
 import type {
   BatchRecord,
   ConsumeBatchOptions,
+  ConsumeOptions,
   GroupWorker,
-  GroupWorkerOptions,
   HandlerContext,
   HandlerResult,
 } from "../groups/worker/worker_types.ts";
@@ -153,7 +153,7 @@ export interface TypedGroup<Data>
       claim: WithData<Claim, Data>,
       context: HandlerContext,
     ) => HandlerResult | Promise<HandlerResult>,
-    options?: GroupWorkerOptions,
+    options?: ConsumeOptions<WithData<BatchRecord, Data>>,
   ): GroupWorker;
   /** Runs `handler` for many records at a time. Reading the `data` of an invalid record throws. */
   consumeBatch(

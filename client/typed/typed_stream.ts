@@ -2,6 +2,8 @@
 // an invalid record is delivered like any other, and only its `data` throws.
 
 import type { BatchGroupHandle } from "../groups/group_types.ts";
+import { DECODE } from "../groups/worker/entity_runs.ts";
+import type { ClaimHandler, ConsumeOptions } from "../groups/worker/worker_types.ts";
 import { checkHandler } from "../groups/worker/worker_options.ts";
 import { refuse } from "../internal/arguments.ts";
 import type { Batcher } from "../publish/batcher.ts";
@@ -200,10 +202,15 @@ function typedGroup<Data>(group: BatchGroupHandle, decode: Decode<Data>): types.
       readDeadLetters: (options) => mapped(group.readDeadLetters(options), decode),
       consume(handler, options) {
         checkHandler(handler, "group.consume");
-        return group.consume(
-          async (claim, context) => handler(await decode(claim), context),
-          options,
-        );
+        const untyped = options as ConsumeOptions | undefined;
+        if (options?.orderBy === undefined) {
+          return group.consume(
+            async (claim, context) => handler(await decode(claim), context),
+            untyped,
+          );
+        }
+        const decoding = { ...untyped, [DECODE]: decode };
+        return group.consume(handler as ClaimHandler, decoding);
       },
       consumeBatch(handler, options) {
         checkHandler(handler, "group.consumeBatch");

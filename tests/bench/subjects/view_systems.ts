@@ -1,6 +1,8 @@
 // The systems of `bench views`, each with one backlog, and in its fastest mode that keeps a row's
 // order. All use TLS. Felix and Redis fsync; JetStream and Kafka do not.
 
+import type { BatchRecord, GroupWorker, StreamHandle } from "@felix/client";
+import { sleep } from "../../support/poll.ts";
 import { AckPolicy, jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { connect as connectToNats } from "@nats-io/transport-node";
 import { Redis } from "ioredis";
@@ -25,6 +27,11 @@ export interface Row {
   readonly subjects: number;
   readonly ordered?: true | "shard";
   readonly roundTripMs?: number;
+  /**
+   * Each call of the handler takes 2 to 5 ms, and only Felix runs: `orderBy` and `ordered: true`
+   * with this concurrency, beside `ordered: "shard"` alone and `consumeBatch`.
+   */
+  readonly handlers?: number;
 }
 
 export interface Setup {
@@ -38,6 +45,8 @@ export interface Setup {
 
 export interface System {
   readonly name: string;
+  /** Replaces `countOf(row)`. */
+  readonly count?: number;
   /** Resolves once it has done `countOf(row)` of the row's work. Each round has its own `name`. */
   run(name: string): Promise<void>;
 }
@@ -83,7 +92,8 @@ async function portFor({ resources, row }: Setup, port: number): Promise<number>
   return row.roundTripMs ? await relayed(resources, port, row.roundTripMs) : port;
 }
 
-export async function felix(setup: Setup): Promise<System> {
+/** Starts a broker with the row's backlog. */
+async function backlog(setup: Setup): Promise<StreamHandle> {
   const { resources, row, payload, transport } = setup;
   const env = { FELIX_GROUP_ACK_FSYNC: setup.acks };
   const broker = resources.use(await DevBroker.start({ durable: true, env }));
@@ -98,6 +108,43 @@ export async function felix(setup: Setup): Promise<System> {
       batch.map((subject) => row.subjects ? { payload, subject } : payload),
     );
   }
+  return stream;
+}
+
+/** The ways in which a view with a slow handler keeps each subject in order. */
+export async function slowViews(setup: Setup): Promise<System[]> {
+  const { records, handlers: concurrency = 0 } = setup.row;
+  const stream = await backlog(setup);
+  const orderBy = ({ subject = "" }: BatchRecord): string => subject;
+  type Start = (name: string, write: (count: number) => Promise<void>) => GroupWorker;
+  const byShard = (name: string) => stream.group(name, { ordered: "shard" });
+  const starts: Record<string, Start> = {
+    "orderBy": (name, write) => byShard(name).consume(() => write(1), { orderBy, concurrency }),
+    '"shard"': (name, write) => byShard(name).consume(() => write(1), { concurrency }),
+    "true": (name, write) =>
+      stream.group(name, { ordered: true }).consume(() => write(1), { concurrency }),
+    "consumeBatch": (name, write) => byShard(name).consumeBatch(({ length }) => write(length)),
+  };
+  return Object.entries(starts).map(([mode, start], at) => {
+    // One handler at a time would need minutes for the whole backlog.
+    const count = mode === '"shard"' ? Math.min(records, 500) : records;
+    const run = async (name: string): Promise<void> => {
+      const all = Promise.withResolvers<void>();
+      let left = count;
+      const member = start(`${name}-${at}`, async (written) => {
+        await sleep(2 + 3 * Math.random());
+        if ((left -= written) <= 0) all.resolve();
+      });
+      await Promise.race([all.promise, member.done]);
+      await member.stop();
+    };
+    return { name: mode, count, run };
+  });
+}
+
+export async function felix(setup: Setup): Promise<System> {
+  const { row, payload } = setup;
+  const stream = await backlog(setup);
   const count = countOf(row);
   const consume = async (name: string, settings: object): Promise<void> => {
     const all = Promise.withResolvers<void>();

@@ -5,7 +5,7 @@ import { within } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { readCommandLine } from "../runner.ts";
 import { median } from "../statistics.ts";
-import { countOf, felix, kafka, nats, redis, type Row } from "./view_systems.ts";
+import { countOf, felix, kafka, nats, redis, type Row, slowViews } from "./view_systems.ts";
 
 const ROWS: readonly Row[] = [
   { name: "shard", work: "group", records: 50_000, subjects: 1000, ordered: "shard" },
@@ -19,6 +19,8 @@ const ROWS: readonly Row[] = [
   },
   { name: "1000-subjects", work: "group", records: 20_000, subjects: 1000, ordered: true },
   { name: "no-subjects", work: "group", records: 3000, subjects: 0, ordered: true },
+  { name: "64-handlers", work: "group", records: 20_000, subjects: 1000, handlers: 64 },
+  { name: "256-handlers", work: "group", records: 20_000, subjects: 1000, handlers: 256 },
   { name: "plain", work: "group", records: 50_000, subjects: 1000 },
   { name: "filtered", work: "filter", records: 1_000_000, subjects: 100 },
   { name: "read", work: "read", records: 50_000, subjects: 1000 },
@@ -39,13 +41,14 @@ for (const row of rows) {
   await using resources = new AsyncDisposableStack();
   const payload = new Uint8Array(Number(values["bytes"] ?? (row.work === "load" ? 16 : 256)));
   const setup = { resources, row, payload, transport, acks: `${values["acks"] ?? "on_commit"}` };
-  const systems = [await felix(setup), await nats(setup), await redis(setup), await kafka(setup)]
-    .filter((system) => system !== null);
-  const count = countOf(row);
+  const systems = row.handlers
+    ? await slowViews(setup)
+    : [await felix(setup), await nats(setup), await redis(setup), await kafka(setup)]
+      .filter((system) => system !== null);
   const rates = systems.map((): number[] => []);
   // The first round warms up.
   for (let round = 0; round <= trials; round++) {
-    for (const [at, { name, run }] of systems.entries()) {
+    for (const [at, { name, run, count = countOf(row) }] of systems.entries()) {
       const startMs = performance.now();
       await within(run(`view${round}`), `a round of ${name}`, 300_000);
       if (round > 0) rates[at]!.push(count * 1000 / (performance.now() - startMs));

@@ -1,4 +1,4 @@
-// Views that ordered and filtered groups build, with members that fail, crash and are replaced.
+// Views that ordered and filtered groups build, with members that fail, crash, stall and stop.
 // Rule: through all faults, each view equals one pass over the log (spec/semantics.md §8.13).
 
 import type {
@@ -20,13 +20,15 @@ const MEMBERS = 2;
 const SUBJECTS = ["eu.1", "eu.2", "eu.3.paid", "us.1", "us.2.paid", undefined];
 /** A stubborn record fails more often than a group without order would try it. */
 const STUBBORN_FAILURES = 6;
+const TIMEOUT_MS = 500;
 
 interface View {
   readonly name: string;
   readonly options: StreamGroupOptions;
   /** The subjects that the group must receive. A record without one has the empty subject. */
   readonly wanted: RegExp;
-  readonly isBatched: boolean;
+  /** How its members consume: record by record, in batches, or with the subject as `orderBy`. */
+  readonly mode: "records" | "batches" | "entities";
   /** The payloads that were applied, by shard and lane. */
   readonly applied: Map<string, string[]>;
 }
@@ -36,24 +38,31 @@ interface Member {
   workers: GroupWorker[];
 }
 
+/** A handler of the view with `orderBy`. */
+interface Running {
+  readonly process: SimulatedProcess;
+  readonly signal: AbortSignal;
+  readonly stalls: number | undefined;
+}
+
 function viewOf(
   name: string,
   options: StreamGroupOptions,
   wanted: RegExp,
-  isBatched = false,
+  mode: View["mode"] = "records",
 ): View {
-  return { name, options, wanted, isBatched, applied: new Map() };
+  return { name, options, wanted, mode, applied: new Map() };
 }
 
 /** Names the records of a shard that `view` keeps in one order. */
-function laneOf({ options }: View, subject = ""): string {
-  return options.ordered === "shard" ? "" : subject;
+function laneOf({ options, mode }: View, subject = ""): string {
+  return options.ordered === "shard" && mode !== "entities" ? "" : subject;
 }
 
 /** Whether a view has applied the records `expected` of one lane as its group promises. */
-function isComplete({ options, isBatched }: View, actual: string[], expected: string[]): boolean {
+function isComplete({ options, mode }: View, actual: string[], expected: string[]): boolean {
   if (!options.ordered) return new Set(actual).symmetricDifference(new Set(expected)).size === 0;
-  if (options.ordered === true && !isBatched) return `${actual}` === `${expected}`;
+  if (options.ordered === true && mode === "records") return `${actual}` === `${expected}`;
   // A run may be repeated. The view then goes back, and from there on it skips nothing.
   let next = 0;
   for (const payload of actual) {
@@ -74,9 +83,13 @@ export class GroupViews {
     viewOf("both", { ordered: true, subjects: ["eu.>"] }, /^eu\./),
     viewOf("filtered", { subjects: ["*.*.paid", "us.1"] }, /paid$|^us\.1$/),
     viewOf("shard", { ordered: "shard", subjects: ["*.*"] }, /^\w+\.\d$/),
-    viewOf("batches", { ordered: true }, /^/, true),
+    viewOf("batches", { ordered: true }, /^/, "batches"),
+    viewOf("entities", { ordered: "shard" }, /^/, "entities"),
   ];
   readonly #members: Member[] = [];
+  readonly #running = new Map<string, Set<Running>>();
+  /** How often each member has stalled. A handler that spans a stall cannot see its signal. */
+  readonly #stalls = new Map<SimulatedProcess, number>();
   #processes = 0;
   #values = 0;
 
@@ -102,6 +115,17 @@ export class GroupViews {
       return subject === undefined ? { payload } : { payload, subject };
     });
     await this.#stream.publishBatch(records, CALL).catch(ignoreFailedCall);
+  }
+
+  /** Pauses one member, briefly or until its claims have expired. */
+  async stallMember(): Promise<void> {
+    const { scheduler, profile: { claimMs } } = this.#cluster;
+    const { process } = scheduler.random.pick(this.#members);
+    scheduler.trace(process.name, "stalls");
+    this.#stalls.set(process, (this.#stalls.get(process) ?? 0) + 1);
+    process.pause();
+    await sleep(scheduler.random.pick([1000, claimMs + 1000]));
+    process.resume();
   }
 
   /** Kills or stops one member, and starts another. */
@@ -180,9 +204,11 @@ export class GroupViews {
     const limit = view.options.ordered ? {} : { maxAttempts: 1000 };
     const isStubborn = (event: BatchRecord): boolean =>
       event.text().startsWith("stubborn") && event.attempts <= STUBBORN_FAILURES;
-    const apply = async (events: BatchRecord[], context: HandlerContext): Promise<void> => {
-      await sleep(random.pick([0, 5, 100]));
-      const fails = events.some(isStubborn) || random.chance(0.1);
+    const apply = async (events: BatchRecord[], context: HandlerContext, delayMs = 0) => {
+      const stalls = this.#stalls.get(process);
+      await sleep(delayMs + random.pick([0, 5, 100]));
+      const hasStalled = stalls !== this.#stalls.get(process);
+      const fails = hasStalled || events.some(isStubborn) || random.chance(0.1);
       if (fails) throw new Error("the view's database is down");
       context.signal.throwIfAborted();
       for (const event of events) {
@@ -198,7 +224,28 @@ export class GroupViews {
     };
     const group = client.stream(VIEWED).group(view.name, view.options);
     const options = { retry: { ...limit, baseMs: 100, maxMs: 400 }, onError() {} };
-    if (view.isBatched) return group.consumeBatch(apply, { ...options, size: 8 });
-    return group.consume((event, context) => apply([event], context), options);
+    if (view.mode === "batches") return group.consumeBatch(apply, { ...options, size: 8 });
+    if (view.mode === "records") {
+      return group.consume((event, context) => apply([event], context), options);
+    }
+    const orderBy = ({ subject = "" }: BatchRecord): string => subject;
+    return group.consume(async (event, context) => {
+      using _ = this.#enter(`${event.shard} ${event.subject}`, process, context.signal);
+      await apply([event], context, random.chance(0.01) ? 2 * TIMEOUT_MS : 0);
+    }, { ...options, orderBy, concurrency: 4, timeoutMs: TIMEOUT_MS });
+  }
+
+  /** Notes that an entity's handler runs, and reports an overlap with one that may continue. */
+  #enter(entity: string, process: SimulatedProcess, signal: AbortSignal): Disposable {
+    const running = this.#running.getOrInsert(entity, new Set());
+    const isLive = (each: Running) =>
+      !each.process.isDead && !each.signal.aborted &&
+      each.stalls === this.#stalls.get(each.process);
+    const own = { process, signal, stalls: this.#stalls.get(process) };
+    if (isLive(own) && [...running].some(isLive)) {
+      this.problems.push(`two handlers of the entity "${entity}" overlap`);
+    }
+    running.add(own);
+    return { [Symbol.dispose]: () => running.delete(own) };
   }
 }

@@ -92,6 +92,7 @@ export class Workload {
     await this.#views.start();
     this.#repeat(800, () => this.#views.publish());
     this.#repeat(4000, () => sleep(3000).then(() => this.#views.replaceMember()));
+    this.#repeat(10_000, () => sleep(5000).then(() => this.#views.stallMember()));
     for (let index = 0; index < WRITERS; index++) {
       const writer = await this.#connect(`writer${index}`);
       const producers = new Producers(writer);
