@@ -129,6 +129,50 @@ Deno.test("a promotion reports the started groups, and then fails for a refused 
   assertMatch((await target.mirror("promote orders -y")).out, /\naudit +0 +0 +started\n/);
 });
 
+Deno.test("a cut-over fails after a rehearsal, but not for records that it omits", async () => {
+  await using source = await Site.start(ORDERS);
+  await using target = await Site.start(ORDERS);
+  const orders = source.client.stream("orders");
+  const once = `${ONCE} --subject eu.> --without eu.7`;
+  await orders.publish("a", { subject: "eu.1" });
+  assertEquals(await target.mirror(once, source), QUIET);
+  await target.mirror("promote orders -y");
+  for (const subject of ["us.1", "eu.7"]) await orders.publish("left out", { subject });
+  assertEquals((await target.mirror(once, source)).code, 0);
+  await orders.publish("b", { subject: "eu.1" });
+  const { code, err } = await target.mirror(once, source);
+  assertEquals(code, 1);
+  assertMatch(err, /^felix: orders was promoted, and lacks records .* copy it again\n$/);
+});
+
+Deno.test("one command promotes several mirrors, and one that fails stops no other", async () => {
+  const names = ["orders", "payments", "refunds"];
+  await using source = await Site.start(...names.map((name) => ({ name })));
+  await using target = await Site.start(...names.map((name) => ({ name })));
+  for (const name of names) {
+    await source.client.stream(name).group("billing", { ordered: "shard" }).seek("earliest");
+    await source.client.stream(name).publish("a");
+  }
+  for (const claim of await source.client.stream("refunds").group("billing").poll()) {
+    await claim.deadLetter();
+  }
+  await target.mirror(`run ${names.join(" ")} --source prod --once`, source);
+  const early = target.client.stream("orders").group("billing");
+  await early.ackAll(await early.poll());
+  assertEquals((await target.mirror("promote orders payments")).code, 2, "it needs --yes");
+  assertEquals((await target.mirror("show")).out.includes("promoted"), false);
+
+  const { code, out, err } = await target.mirror(`promote typo ${names.join(" ")} payments -y`);
+  assertEquals(code, 5);
+  assertEquals(out.match(/^\w+(?= is promoted$)/gm), names);
+  assertEquals(out.match(/ started$/gm)?.length, 2);
+  assertMatch(err, /^warning: refunds: the group billing had dead letters/);
+  assertMatch(err, /\nfelix: 2 of 4 promotions failed\. typo: .*\. orders: groups were not /);
+
+  const json = async (line: string) => (await target.mirror(`promote ${line} -y --json`)).out;
+  assertEquals(await json("payments refunds"), await json("payments") + await json("refunds"));
+});
+
 Deno.test("a stream mirror says so if it copies from another namespace", async () => {
   await using source = await Site.start(ORDERS);
   await using target = await Site.start(ORDERS);
@@ -255,6 +299,9 @@ Deno.test("a relay of a promoted stream mirror ends although the source is gone"
   const ended = { ...QUIET, err: "orders: the mirror was promoted, so nothing more is copied\n" };
   for (const site of [source, empty]) {
     assertEquals(await target.mirror("run orders --source prod", site), ended);
+    const { code, err } = await target.mirror(ONCE, site);
+    assertEquals(code, 0, "a script may repeat a cut-over whose source was removed");
+    assertMatch(err, /^orders: warning: the source was not found or reached, /);
   }
 });
 

@@ -1,7 +1,7 @@
 // `felix mirror promote` warns of a copy that may lack records.
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { promotionWarnings } from "./mirror_commands.ts";
+import { promotionWarnings } from "./promote_mirrors.ts";
 import { type MirrorState, NEW_SHARD, newState } from "./state.ts";
 
 Deno.test("a promotion warns if the relay's last report had no lag, but is old", () => {
@@ -16,4 +16,5 @@ Deno.test("a promotion warns if the relay's last report had no lag, but is old",
   };
   assertEquals(promotionWarnings(state, 5000), []);
   assertMatch(promotionWarnings(state, 3 * 3_600_000).join(), /^the copy was last complete .* ago/);
+  assertMatch(promotionWarnings(state, -3_600_000).join(), /^the relay's clock was ahead/);
 });

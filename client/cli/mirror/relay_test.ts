@@ -6,7 +6,8 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { VirtualClock } from "../../../tests/support/virtual_clock.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { toBytes } from "../../internal/bytes.ts";
-import { type MirrorCluster, type SavedValues, type ShardLog, SYSTEM_CLOCK } from "./cluster.ts";
+import { SYSTEM_CLOCK } from "./cluster.ts";
+import type { Clock, MirrorCluster, SavedValues, ShardLog } from "./cluster.ts";
 import { promote } from "./promotion.ts";
 import { Relay, type RelayOptions } from "./relay.ts";
 import { findState, requireState } from "./state.ts";
@@ -387,6 +388,119 @@ test("rule 9: only a promotion starts a group, and it ends the relay", async (wo
   const { groups } = await promote(world.target, "orders");
   assertEquals(groups, [{ group: "billing", shard: 0, offset: 1, moved: true }]);
   assertEquals([await running, (await world.status()).status], ["ok", "promoted"]);
+});
+
+test("`isOnce` fails if a promoted mirror lacks records of the source", async (world) => {
+  await world.copy("a");
+  await promote(world.target, "orders");
+  world.to.publish("own");
+  world.from.failOver();
+  assertEquals(await world.copy(), "ok", "a cut-over may be repeated");
+  assertEquals([await world.copy("b"), world.to.texts], ["mirror_promoted", ["a", "own"]]);
+  assertEquals(await world.run(), "ok", "a permanent relay just ends");
+  world.source.create("orders");
+  assertEquals(await world.copy("other"), "mirror_promoted");
+});
+
+test("`isOnce` fails if a promotion ends its copy early", async (world) => {
+  await world.copy("a");
+  const slow = (source: MirrorCluster): MirrorCluster => ({
+    saved: source.saved,
+    stream(name, signal) {
+      const stream = source.stream(name, signal);
+      const shard = (index: number): ShardLog => {
+        const log = stream.shard(index);
+        const read: ShardLog["read"] = async (from, limits) => {
+          await sleep(500);
+          return await log.read(from, { ...limits, maxRecords: 1 });
+        };
+        return { ...log, read };
+      };
+      return { ...stream, shard };
+    },
+  });
+  world.from.publish(..."bcdefghijklmnopqrstuvwxyz");
+  const running = world.run({ source: slow(world.source), isOnce: true });
+  await sleep(3000);
+  await promote(world.target, "orders");
+  assertEquals(await running, "mirror_promoted");
+});
+
+test("a promoted mirror does not lack the copies that no relay has saved", async (world) => {
+  const running = world.run();
+  await sleep(2100);
+  world.from.publish("a");
+  await promote(world.target, "orders");
+  await running;
+  world.to.publish("own");
+  assertEquals([await world.copy(), world.to.texts], ["ok", ["a", "own"]]);
+});
+
+test("a promoted mirror lacks the copies that its target has lost", async (world) => {
+  await world.copy("a", "b");
+  await promote(world.target, "orders");
+  world.to.failOver(1);
+  assertEquals(await world.copy(), "mirror_promoted");
+});
+
+/** A clock that is ahead by what `aheadMs` returns. */
+function fastClock(aheadMs: () => number): Clock {
+  return { ...SYSTEM_CLOCK, random: () => 0.5, nowMs: () => Date.now() + aheadMs() };
+}
+
+test("rule 8: a time that a fast clock has saved makes no mirror current", async (world) => {
+  await world.run({ isOnce: true, clock: fastClock(() => 3_600_000) });
+  assertEquals((await world.status()).status, "behind");
+  await world.copy();
+  assertEquals((await world.status()).status, "current");
+  await sleep(11_000);
+  assertEquals((await world.status()).status, "behind");
+});
+
+test("rule 8: an observer's clock may be half a minute behind the relay's", async (world) => {
+  await world.run({ isOnce: true, clock: fastClock(() => 30_000) });
+  assertEquals((await world.status()).status, "current");
+});
+
+for (const aheadMs of [5000, 3_600_000]) {
+  test(`rule 9: groups replace those of a clock that was ${aheadMs} ms ahead`, async (world) => {
+    world.from.publish("a", "b");
+    world.source.groups = [{ name: "billing", next: { 0: 1 } }];
+    await world.run({ isOnce: true, clock: fastClock(() => aheadMs) });
+    world.source.groups = [{ name: "billing", next: { 0: 2 } }];
+    await world.copy();
+    assertEquals((await promote(world.target, "orders")).groups[0]?.offset, 2);
+  });
+}
+
+test("rules 8 and 9: a running relay recovers when its clock is corrected", async (world) => {
+  let aheadMs = 3_600_000;
+  world.source.groups = [{ name: "billing", next: { 0: 0 } }];
+  world.run({ clock: fastClock(() => aheadMs) });
+  await sleep(5000);
+  aheadMs = 0;
+  world.from.publish("a");
+  world.source.groups = [{ name: "billing", next: { 0: 1 } }];
+  await sleep(5000);
+  const { status, groups } = await world.status();
+  assertEquals([status, groups[0]?.sourceNext], ["current", { 0: 1 }]);
+  failing(world.source, /./);
+  await sleep(15_000);
+  assertEquals((await world.status()).status, "behind");
+});
+
+test("rule 9: a relay that has lost the source does not save its groups again", async (world) => {
+  world.source.groups = [{ name: "billing", next: { 0: 0 } }];
+  world.run();
+  await sleep(5000);
+  const restore = failing(world.source, /groups/);
+  await sleep(3500);
+  restore();
+  world.source.groups = [{ name: "billing", next: { 0: 1 } }];
+  await world.run({ isOnce: true, clock: fastClock(() => 30_000) });
+  failing(world.source, /groups/);
+  await sleep(5000);
+  assertEquals((await world.status()).groups[0]?.sourceNext, { 0: 1 });
 });
 
 test("rule 9: a relay that may not read the groups erases none", async (world) => {
