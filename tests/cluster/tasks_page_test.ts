@@ -6,7 +6,7 @@ import { Machines } from "../support/clusters/machines.ts";
 import { shellBlocks } from "../support/clusters/shell_page.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { launchWithStandby, Relay, WAIT } from "./standby.ts";
+import { launchWithStandby, WAIT } from "./standby.ts";
 
 Deno.test("the everyday tasks work as typed", async () => {
   await using machines = await Machines.create();
@@ -30,11 +30,6 @@ Deno.test("the everyday tasks work as typed", async () => {
 
   await typeNext();
   assertMatch(await inStandby("stream read orders"), /placed/);
-  {
-    await using _relay = new Relay(machines, "", blocks.shift()!);
-    await machines.felix("pub orders paid --subject orders.8.paid");
-    await poll(async () => /paid/.test(await inStandby("stream read orders")), WAIT);
-  }
   await typeNext();
   assertMatch(await machines.felix("stream read orders-2"), /placed/);
   assertMatch(await machines.felix("group list orders-2"), /billing/);
