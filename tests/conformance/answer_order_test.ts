@@ -2,8 +2,10 @@
 // overtake a write that is waiting for fsync.
 
 import { assertEquals } from "@std/assert";
+import { MemoryStream } from "../../transport/memory/memory_stream.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
-import type { DevBroker } from "../support/servers.ts";
+import { testInMemory } from "../support/permissions.ts";
+import { DevBroker } from "../support/servers.ts";
 import { concat, frame, json, publish, readAck, readJson } from "./frames.ts";
 import type { RawFrame } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
@@ -90,4 +92,32 @@ async function behindPublishes(broker: DevBroker, namespace: string): Promise<vo
 testsOnOneBroker("responses stay in request order", { durable: true }, {
   "a request's response never precedes that of an earlier cache write awaiting fsync": behindWrites,
   "an `error` without a request id follows the acks of earlier publishes": behindPublishes,
+});
+
+testInMemory("of 32 gets that arrive together, the first are answered early", async () => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  const { tenant: tenant_id, namespace } = broker;
+  const get = { type: "cache_get", tenant_id, namespace, cache: "sessions", key: "k" };
+  const gets = Array.from({ length: 32 }, (_, at) => json({ ...get, request_id: at }));
+  const getAll = async () => {
+    await stream.send(concat(...gets));
+    for (const _get of gets) await stream.message();
+  };
+  // The session's read buffer grows until it holds them all.
+  for (let round = 0; round < 3; round++) await getAll();
+  const { write } = MemoryStream.prototype;
+  /** The number of answers in each write, on a transport that is not TCP. */
+  const written: number[] = [];
+  MemoryStream.prototype.write = function (bytes) {
+    written.push(new TextDecoder().decode(bytes).split("cache_value").length - 1);
+    return write.call(this, bytes);
+  };
+  try {
+    await getAll();
+  } finally {
+    MemoryStream.prototype.write = write;
+  }
+  assertEquals(written.filter((answers) => answers > 0), [16, 16]);
 });

@@ -558,6 +558,39 @@ test("rule 10: pages grow while they are fast, and shrink after a timeout", asyn
   assertEquals(sizes, [64, 256, 1024, 64, 256, 256]);
 });
 
+/** Publishes a backlog whose pages are read ahead, and calls `meanwhile` in its first such write. */
+function duringReadAhead({ from, to, target }: World, meanwhile: () => void): void {
+  from.publish(...Array.from({ length: 80_000 }, (_, at) => `${at}`));
+  target.before = async (request) => {
+    if (request !== "append" || to.slots.length < 5000) return;
+    target.before = () => {};
+    await sleep(100);
+    meanwhile();
+  };
+}
+
+test("rule 10: a page that was read ahead of a failed write is not copied", async (world) => {
+  const { from, to } = world;
+  let unwritten = 0;
+  duringReadAhead(world, () => {
+    unwritten = from.readEnd - to.slots.length;
+    throw failure("connection");
+  });
+  assertEquals(await world.run({ isOnce: true }), "ok");
+  assertEquals(unwritten, 2 * 16_384, "the page that is written, and the next");
+  assert(to.texts.join() === from.texts.join());
+});
+
+test("rule 10: a gap that a read ahead finds stops the shard after the write", async (world) => {
+  const { from, to, source } = world;
+  duringReadAhead(world, () => {});
+  source.before = () => {
+    if (from.readEnd > 20_000) from.oldest = 70_000;
+  };
+  assertEquals(await world.run({ isOnce: true }), "gap");
+  assertEquals([to.texts.length, to.texts.at(-1)], [from.readEnd, `${from.readEnd - 1}`]);
+});
+
 test("rule 10: an unavailable shard holds up no other", async (world) => {
   world.source.create("wide", 3);
   world.source.before = (_, shard) => {
