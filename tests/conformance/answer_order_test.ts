@@ -2,7 +2,6 @@
 // overtake a write that is waiting for fsync.
 
 import { assertEquals } from "@std/assert";
-import { MemoryStream } from "../../transport/memory/memory_stream.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { testInMemory } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -107,17 +106,19 @@ testInMemory("of 32 gets that arrive together, the first are answered early", as
   };
   // The session's read buffer grows until it holds them all.
   for (let round = 0; round < 3; round++) await getAll();
-  const { write } = MemoryStream.prototype;
+  // All streams in memory have one class, also those of the broker.
+  const streams = Object.getPrototypeOf(await connection.oneWay());
+  const { write } = streams;
   /** The number of answers in each write, on a transport that is not TCP. */
   const written: number[] = [];
-  MemoryStream.prototype.write = function (bytes) {
+  streams.write = function (bytes: Uint8Array) {
     written.push(new TextDecoder().decode(bytes).split("cache_value").length - 1);
     return write.call(this, bytes);
   };
   try {
     await getAll();
   } finally {
-    MemoryStream.prototype.write = write;
+    streams.write = write;
   }
   assertEquals(written.filter((answers) => answers > 0), [16, 16]);
 });

@@ -558,7 +558,7 @@ test("rule 10: pages grow while they are fast, and shrink after a timeout", asyn
   assertEquals(sizes, [64, 256, 1024, 64, 256, 256]);
 });
 
-/** Publishes a backlog whose pages are read ahead, and calls `meanwhile` in its first such write. */
+/** Publishes a backlog, and calls `meanwhile` in the first write during which it reads ahead. */
 function duringReadAhead({ from, to, target }: World, meanwhile: () => void): void {
   from.publish(...Array.from({ length: 80_000 }, (_, at) => `${at}`));
   target.before = async (request) => {

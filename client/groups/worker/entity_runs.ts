@@ -17,7 +17,7 @@ import { isVerdict, RunOutcome } from "./worker_verdict.ts";
 const operation = "group.consume";
 const NOT_STARTED = new RunOutcome({ kind: "release" });
 
-/** The key of the option with which a typed group decodes a record for `orderBy` and its handler. */
+/** The option with which a typed group decodes a record for `orderBy` and its handler. */
 export const DECODE: unique symbol = Symbol("decode");
 
 /** What a worker with `orderBy` calls. */
@@ -102,7 +102,7 @@ export class EntityRuns {
     return entries;
   }
 
-  /** Takes a slot, and in it the run's records in their order, as far as their entities are free. */
+  /** Takes a slot, and in it the run's records in order, as far as their entities are free. */
   async #useSlot(run: Progress): Promise<void> {
     if (this.#freeSlots > 0) this.#freeSlots--;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
