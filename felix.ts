@@ -61,6 +61,7 @@ async function run(args: readonly string[]): Promise<number> {
     OTHERS,
     async (options) => (await import("@felix/console")).serveLocalConsole(options),
     () => import("@felix/controlplane/recovery"),
+    async (directory) => (await import("@felix/storage/inspect")).ownerWarning(directory),
   );
 }
 

@@ -138,7 +138,11 @@ async function main(args: readonly string[]): Promise<number> {
     if (args.includes("--print-config")) return await printBrokerConfig(machine, env);
     checkBind(machine.bind, machine.cluster.ports.api, "is this server running already?");
     checkWorkers(machine);
-    return await supervise(machine, env, print);
+    const code = await supervise(machine, env, print);
+    const { directory, dataDirectory } = machine;
+    const { ownerWarning } = await import("@felix/storage/inspect");
+    err(ownerWarning(directory) || ownerWarning(dataDirectory));
+    return code;
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     print(error.message);

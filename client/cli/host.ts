@@ -30,6 +30,8 @@ export interface CommandHost {
   readonly serveConsole?: ServeConsole | undefined;
   /** Loads the repair code; absent in a program that does not include the control plane. */
   readonly loadRepairs?: (() => Promise<ServerRepairs>) | undefined;
+  /** Text for standard error if a server's directory has files of another user than its own. */
+  readonly ownerWarning?: ((directory: string) => Promise<string>) | undefined;
 }
 
 /** Serves `page()` at `/metrics` until it is disposed. Port 0 chooses a free port. */

@@ -62,13 +62,15 @@ async function writePrivateFile(path: string, text: string): Promise<void> {
  * Runs `felix ARGS` and resolves to the exit code. `others` maps commands implemented elsewhere to
  * their help text. Needs `--allow-net`, `--allow-env` and `--allow-read`, and `--allow-write` for
  * `felix context`. `felix console` works only with `serveConsole`, and `felix cluster recover` and
- * `create-admin` only with `loadRepairs`.
+ * `create-admin` only with `loadRepairs`. `ownerWarning` gives the text for standard error after a
+ * command has written to a server's directory.
  */
 export async function runFelix(
   args: readonly string[],
   others: Readonly<Record<string, string>> = {},
   serveConsole?: ServeConsole,
   loadRepairs?: () => Promise<ServerRepairs>,
+  ownerWarning?: (directory: string) => Promise<string>,
 ): Promise<number> {
   // `deno task` runs in the project root and passes the caller's directory in INIT_CWD.
   const { INIT_CWD } = process.env;
@@ -88,6 +90,7 @@ export async function runFelix(
       serveMetrics,
       serveConsole,
       loadRepairs,
+      ownerWarning,
     },
     args,
     others,

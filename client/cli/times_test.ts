@@ -31,3 +31,11 @@ Deno.test("--since takes times without a zone, but no number other than a year",
     assertThrows(() => readSince(text, NOW_MS), InvalidArgumentError, "--since takes");
   }
 });
+
+Deno.test("a time may be written as PostgreSQL, date and git print it", () => {
+  for (const text of ["09:00:00+01", "09:00:00.000+01:00", "09:00:00 +0100", "08:00:00 UTC"]) {
+    const time = parseTimeOrAge(`2027-01-04 ${text}`, NOW_MS);
+    assertEquals(time?.getTime(), Date.UTC(2027, 0, 4, 8), text);
+  }
+  assertEquals(parseTimeOrAge("2027-01-04 09:00", NOW_MS), null);
+});

@@ -26,3 +26,16 @@ Deno.test("a file is decoded by its byte order mark, else as UTF-8, or is reject
   assertEquals(error.code, "bad_file");
   assertEquals(readFileOrNull(`${path}.missing`), null);
 });
+
+Deno.test("a file that may not be read is refused with its name", () => {
+  const { readFileSync } = Deno;
+  // Root, which may run this test, can read any real file.
+  Deno.readFileSync = () => {
+    throw new Deno.errors.PermissionDenied();
+  };
+  try {
+    assertThrows(() => readFileOrNull("cluster.json"), ConfigError, "cluster.json cannot be read");
+  } finally {
+    Deno.readFileSync = readFileSync;
+  }
+});

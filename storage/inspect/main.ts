@@ -4,6 +4,7 @@
 
 import process from "node:process";
 import { RealDisk } from "../disk/real_disk.ts";
+import { ownerWarning } from "./owner_warning.ts";
 import { runCommand } from "./run_command.ts";
 
 const OUTPUT_BUFFER_CHARACTERS = 64 * 1024;
@@ -35,6 +36,7 @@ export async function runLogCommand(args: readonly string[]): Promise<number> {
     // `deno task` runs in the project directory and puts the caller's in INIT_CWD.
     here: process.env.INIT_CWD ?? process.cwd(),
     owner: `felix log, pid ${process.pid}`,
+    ownerWarning,
     out: (text) => out.write(text),
     err: (text) => err.write(text),
   }, args);

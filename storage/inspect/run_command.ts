@@ -33,6 +33,8 @@ export interface CommandHost {
   readonly here: string;
   /** Identifies this process in the lock file while a repair runs. */
   readonly owner: string;
+  /** Text for stderr if a directory has files of another user than its own. */
+  readonly ownerWarning?: (directory: string) => string;
   /** Writes to stdout; the text includes its line break. */
   out(text: string): void;
   /** Writes to stderr. */
@@ -147,6 +149,7 @@ async function repair(
       for (const path of shared.filter((path) => host.disk.fileSize(path) === null)) {
         warn(`wrote the records of ${path} back to their logs`);
       }
+      host.err(host.ownerWarning?.(rootOf(directory)) ?? "");
     });
   const inspection = await inspectLog(host.disk, directory, SETTINGS);
   if (json) {

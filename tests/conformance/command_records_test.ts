@@ -19,6 +19,9 @@ const SHARDS = {
   large: 1,
   lagging: 2,
   resumed: 1,
+  three: 3,
+  four: 4,
+  warned: 1,
 };
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
@@ -210,6 +213,44 @@ async function outage({ broker, felix }: Setting): Promise<void> {
   assertEquals(await printed(felix, "stream read resumed"), "a\nb\n");
 }
 
+async function warning(felix: ConnectedFelix, line: string, input?: Input): Promise<string> {
+  const { code, err } = await felix(line, input);
+  assertEquals(code, 0, `${line}: ${err}`);
+  return err;
+}
+
+async function guessedTime({ felix }: Setting): Promise<void> {
+  assertMatch(await warning(felix, "stream read warned --since Jan/4"), /is read as 2001-01-0/);
+  await printed(felix, "stream read warned --since 2027-01-04");
+}
+
+async function foreignLines({ felix }: Setting): Promise<void> {
+  const line = "pub warned --records";
+  const kcat = '{"topic":"t","key":"k","offset":1,"payload":"a"}';
+  assertStringIncludes(await warning(felix, line, kcat), 'ignored the members ["topic","key"]');
+  for (const text of ['{\n"payload": "a"\n}', '[{"payload":"a"}]']) {
+    assertStringIncludes(await refusal(felix, line, text), "jq -c");
+  }
+  async function* gzip(): AsyncGenerator<Uint8Array> {
+    yield* new Blob([kcat]).stream().pipeThrough(new CompressionStream("gzip"));
+  }
+  assertStringIncludes(await refusal(felix, line, gzip()), "zcat");
+}
+
+async function otherShards({ client, felix }: Setting): Promise<void> {
+  for (let at = 0; at < 20; at++) await client.stream("three").publish("a", { subject: `s.${at}` });
+  const lines = await printed(felix, "stream read three --json");
+  assertStringIncludes(await warning(felix, "pub four --records", lines), "no shard above 2");
+  await printed(felix, "pub three --records", lines);
+  await printed(felix, "pub three --records", lines.split("\n")[0]);
+}
+
+async function mistypedGroup({ felix }: Setting): Promise<void> {
+  const seek = "group seek warned biling earliest --yes";
+  assertStringIncludes(await warning(felix, seek), "felix group delete warned biling");
+  await printed(felix, seek);
+}
+
 Deno.test("commands on records", async (test) => {
   const streams = Object.entries(SHARDS).map(([name, shards]) => ({ name, shards, durable: true }));
   const catalog = { tenants: [{ id: TENANT, namespaces: [{ name: "default", streams }] }] };
@@ -222,6 +263,10 @@ Deno.test("commands on records", async (test) => {
     "an import stores the lines before a bad one, and names it": badLines,
     "an import that the broker refuses keeps its exit code": refusedImport,
     "an import stores while it reads, and takes the longest lines": largeInput,
+    "--since says how it has read a time of another form": guessedTime,
+    "an import names the members that it ignores, and the formats that it refuses": foreignLines,
+    "an import warns if its source had fewer shards": otherShards,
+    "a seek says that it has started a group": mistypedGroup,
     "group show has the age of the oldest unfinished record, if it may read": oldestUnfinished,
   };
   for (const [name, step] of Object.entries(steps)) {

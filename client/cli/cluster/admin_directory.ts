@@ -9,7 +9,14 @@ import { readCredentials } from "../../token/credentials.ts";
 import { credentialsFile } from "../admin/access.ts";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
-import { credentialsOf, nodeName, readAdmin, writeAdmin, writeClusterFile } from "./directories.ts";
+import {
+  credentialsOf,
+  nodeName,
+  readAdmin,
+  warnOfOwner,
+  writeAdmin,
+  writeClusterFile,
+} from "./directories.ts";
 import type { Cluster } from "./directories.ts";
 
 /** The directory that `--context` names. */
@@ -55,6 +62,7 @@ export async function saveCluster(
     const directory = join(parent, nodeName(machine));
     if (await call.textOf(join(directory, "cluster.json")) === null) continue;
     await writeClusterFile(call, directory, cluster, machine.id);
+    await warnOfOwner(call, directory);
   }
   const own = readCredentials(file);
   const credentials = { ...own, ...credentialsOf(cluster, own.name, own.secret) };

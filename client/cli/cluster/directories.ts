@@ -122,6 +122,11 @@ export async function writeClusterFile(
   await call.host.writePrivateFile(join(directory, "cluster.json"), `${text}\n`);
 }
 
+/** Warns if what was written to a machine's directory belongs to another user than the server. */
+export async function warnOfOwner({ host }: Call, directory: string): Promise<void> {
+  if (host.ownerWarning !== undefined) host.err(await host.ownerWarning(directory));
+}
+
 /** Writes a new certificate for a machine, and the CAs that it trusts. */
 export async function writeCertificate(
   call: Call,

@@ -10,7 +10,7 @@ import { usageError } from "../flags.ts";
 import { openAdminDirectory } from "./admin_directory.ts";
 import { authorityFiles, parseAuthorities, pemBlocks, validityOf } from "./authorities.ts";
 import type { Authorities } from "./authorities.ts";
-import { certificateEnd, nodeName, writeCertificate } from "./directories.ts";
+import { certificateEnd, nodeName, warnOfOwner, writeCertificate } from "./directories.ts";
 import type { Cluster } from "./directories.ts";
 import { laggingMachines } from "./served_certificates.ts";
 import type { Expected } from "./served_certificates.ts";
@@ -147,6 +147,7 @@ export async function renewCertificates(call: Call): Promise<void> {
     if (await call.textOf(path) === null) continue;
     await host.writePrivateFile(path, credentialsText({ ...readCredentials(path), ca: ca.cert }));
   }
+  for (const { directory } of machines) await warnOfOwner(call, directory);
   const caEndMs = validityOf(authorities.signing.cert).endMs;
   const endMs = Math.min(wantedEnd.getTime(), caEndMs);
   const next = nextStep(authorities);

@@ -9,7 +9,13 @@ import { credentialsText } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import { table } from "../output/text.ts";
-import { credentialsOf, nodeName, readMachine, writeClusterFile } from "./directories.ts";
+import {
+  credentialsOf,
+  nodeName,
+  readMachine,
+  warnOfOwner,
+  writeClusterFile,
+} from "./directories.ts";
 import type { Recovery, ServerRepairs } from "./server_repairs.ts";
 
 const OUTCOMES: Readonly<Record<Recovery["shards"][number]["state"], string>> = {
@@ -47,12 +53,13 @@ export async function recoverMachine(call: Call): Promise<void> {
   const machines = cluster.machines.filter((one) =>
     one === machine || keep.includes(nodeName(one))
   );
+  const data = flags.text("data");
   const isConfirmed = flags.has("yes");
   const commit = (clusterId: string): Promise<void> =>
     writeClusterFile(call, directory, { ...cluster, clusterId, machines }, machine.id);
   const recovery = await repairing(call, "cluster recover", (repairs) =>
     repairs.recoverDirectory({
-      dataDirectory: flags.text("data") ?? join(directory, "data"),
+      dataDirectory: data ?? join(directory, "data"),
       clusterId: cluster.clusterId,
       member: { id: machine.id, address: formatAddress(machine.host, cluster.ports.raft) },
       machines: cluster.machines.map(({ id }) => id),
@@ -60,6 +67,8 @@ export async function recoverMachine(call: Call): Promise<void> {
       keep,
       ...(isConfirmed ? { commit } : {}),
     }));
+  await warnOfOwner(call, directory);
+  if (data !== undefined) await warnOfOwner(call, data);
   const { removedBrokers, shards, lastWriteMs, oldMetadata } = recovery;
   const remaining = machines.filter((one) => one !== machine).map(({ host }) => host);
   const next = remaining.length === 0
