@@ -38,6 +38,23 @@ test("an older broker refuses only the jobs with an expiry, and serves requests"
   assert(expiries[1]! < expiries[0]!, "a retry has only the time that is left");
 });
 
+test("an older broker refuses only the jobs that wait for another", async () => {
+  const types = ["deno.job_add", "deno.job_add_waiting"] as const;
+  await using broker = await ScriptedBroker.start(on(types, (stream, message) => {
+    const { type, request_id } = message;
+    const jobs = message.jobs.map(() => ({ offset: 0n }));
+    if (type === "deno.job_add") stream.send({ type: "deno.job_added", request_id, jobs });
+    else stream.send({ type: "unsupported", request_type: type, request_id });
+  }));
+  await using client = await connectTo(broker);
+  const queue = client.queue("orders");
+  await Promise.all([
+    queue.add(1, { id: "a", overlap: "allow" }),
+    assertRejects(() => queue.add(2, { id: "b", overlap: "wait" }), UnsupportedError, "0.11.0"),
+    queue.add(3),
+  ]);
+});
+
 test("an older broker refuses only the jobs with a priority outside 0 to 7", async () => {
   await using broker = await ScriptedBroker.start(on("deno.job_add", (stream, message) => {
     const { request_id, jobs } = message;

@@ -192,6 +192,16 @@ async function activeJob({ tab, client }: Setting): Promise<void> {
   await tab.sees(/^cancelled$/);
 }
 
+async function waitingJob({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue("synced", { create: true });
+  await queue.add(1, { id: "doc" });
+  await queue.add(2, { id: "doc", overlap: "wait" });
+  await tab.go("queues/synced/workers/job/doc");
+  await tab.sees("Waits for");
+  await tab.page.getByRole("link", { name: /^0@0/ }).click();
+  await tab.sees(/^waiting$/);
+}
+
 async function settingsAndSchedules({ tab, client }: Setting): Promise<void> {
   const queue = client.queue("events");
   await queue.configure({ attempts: 3, concurrency: 4 });
@@ -353,6 +363,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
     "a workflow has a timeline, shows what it waits for, and is sent a value": timeline,
     "a dead job is rerun from one of its steps": rerun,
     "workers and brokers are listed, and an active job is cancelled": activeJob,
+    "a delayed job links to the job that it waits for": waitingJob,
     "queue settings are edited, a schedule is run, job rates are charted": settingsAndSchedules,
     "job lists show previews and cut long keys": largeJobs,
     "records of all shards are listed by time; large values make pages shorter": largeValues,

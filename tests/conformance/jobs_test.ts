@@ -122,6 +122,15 @@ testWithPermissions("felix job retry --rerun forgets the named steps", async () 
   assertEquals(runs, ["a", "b", "c", "a", "c"]);
 });
 
+testWithPermissions("felix job create --overlap wait waits for the previous job", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const felix = felixAt(broker);
+  await done(felix, "job create events 1 --id doc");
+  await done(felix, "job create events 2 --id doc --overlap wait");
+  assertMatch(await done(felix, "job show events doc"), /state +delayed\n[^]*waits.for +0@0/);
+  assertMatch(await fails(felix, 2, "job create events 3 --id doc --overlap skip"), /"wait"/);
+});
+
 testWithPermissions("the felix job, queue and schedule commands work", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const felix = felixAt(broker);

@@ -31,7 +31,7 @@ export const PERMISSIONS: readonly PermissionRow[] = [
     allows: {
       "commit": "commit",
       "add jobs, replace any delayed job, await own requests and send values":
-        "deno.job_add deno.job_add_strict deno.job_hold deno.job_send",
+        "deno.job_add deno.job_add_strict deno.job_add_waiting deno.job_hold deno.job_send",
       "change the dependencies of a BullMQ parent": "deno.dependency_write",
       "set, run and delete schedules":
         `deno.schedule_put deno.schedule_set deno.schedule_set_strict deno.schedule_upsert

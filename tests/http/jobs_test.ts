@@ -43,6 +43,22 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals([(await awaited).json.state, (await awaited).json.result], ["completed", [1]]);
   });
 
+  await test.step("a job with overlap waits for the previous job with its id", async () => {
+    const add = (data: number, overlap = "wait") =>
+      api("POST queues/mail/jobs", { data, id: "doc", overlap }, { "idempotency-key": `${data}` });
+    const next = () => poll(async () => (await claim("mail"))[0]);
+    await add(1);
+    const first = await next();
+    await add(2);
+    await add(3);
+    assertEquals([(await add(2)).json.duplicate, (await add(4, "skip")).status], [true, 400]);
+    const { state, waitsFor } = (await api("GET queues/mail/jobs/doc")).json;
+    assertEquals([state, await stateOf(waitsFor)], ["delayed", "active"]);
+    await settle("mail", first, "complete");
+    const last = await next();
+    assertEquals([last.data, await settle("mail", last, "complete")], [3, "204"]);
+  });
+
   await test.step("`at` may have a space, and an offset without a colon", async () => {
     const add = (at: unknown) => api("POST queues/mail/jobs", { data: 1, at });
     for (

@@ -29,7 +29,7 @@ import {
 } from "../messages/value_shapes.ts";
 
 export const JOB_MESSAGES: readonly MessageSchema[] = [
-  ...(["deno.job_add", "deno.job_add_strict"] as const).map((type) =>
+  ...(["deno.job_add", "deno.job_add_strict", "deno.job_add_waiting"] as const).map((type) =>
     message(
       type,
       required("tenant_id", TEXT),

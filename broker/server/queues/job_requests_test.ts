@@ -1,8 +1,8 @@
 // Until a cluster has enabled `deno_job_terms`, it stores and reports nothing that 0.4.0 lacks.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import type { JobAddMessage, Message } from "@felix/wire";
-import { type NewJob, termsIn } from "../../core/mod.ts";
+import { GroupRefused, type NewJob, termsIn } from "../../core/mod.ts";
 import { featureRefusal } from "../record_forms.ts";
 import { rowOf } from "../request_table.ts";
 import type { JournalCall } from "../request_types.ts";
@@ -41,6 +41,11 @@ Deno.test("a wide priority waits for its fleet feature", async () => {
   const refusal = featureRefusal(call.context, "deno_job_options")!;
   assertEquals(await add({ producer: "p", jobs: [JOB, job] } as never, call), refusal);
   assertEquals(await putSchedule({ name: "s", rule: {}, job } as never, call), refusal);
+});
+
+Deno.test("a job cannot wait in a request that needs no fleet feature", async () => {
+  const request = { type: "deno.job_add", producer: "p", jobs: [{ ...JOB, waits: true }] };
+  await assertRejects(() => add(request as never, {} as never), GroupRefused, "job_add_waiting");
 });
 
 Deno.test("key_slots: running waits for its fleet feature", async () => {

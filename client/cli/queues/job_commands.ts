@@ -7,7 +7,7 @@ import { NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { JOB_STATES } from "../../jobs/queue_handle.ts";
 import type { JobCall, JobFields, JobInfo, JobState } from "../../jobs/queue_types.ts";
-import type { QueueHandle, StepFailure } from "../../jobs/queue_types.ts";
+import type { JobOptions, QueueHandle, StepFailure } from "../../jobs/queue_types.ts";
 import type { CallOptions } from "../../types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
@@ -95,6 +95,7 @@ function objectOf(job: RawJob) {
     priority,
     attempts,
     due_at: dueAt?.toISOString() ?? null,
+    waits_for: job.waitsFor ?? null,
     added_at: job.addedAt?.toISOString() ?? null,
     started_at: job.startedAt?.toISOString() ?? null,
     finished_at: job.finishedAt?.toISOString() ?? null,
@@ -167,7 +168,8 @@ async function add(call: Call): Promise<void> {
   const { flags } = call;
   const delayMs = flags.count("delay-ms");
   const at = timeFlag(call, "at");
-  const options = { ...jobFields(call), id: flags.text("id"), delayMs, at };
+  const overlap = flags.text("overlap") as JobOptions["overlap"];
+  const options = { ...jobFields(call), id: flags.text("id"), delayMs, at, overlap };
   const data = await jobData(call, call.args[1]);
   await using client = await call.connect();
   const { id, duplicate } = await queueOf(client, call).add(data, options);
@@ -302,6 +304,10 @@ export const JOB_COMMANDS: readonly Command[] = [
       id: { takes: "ID", summary: "add nothing if this id is taken" },
       "delay-ms": { takes: "MS", summary: "run no earlier than this long from now" },
       at: { takes: "TIME", summary: "run no earlier than this time (ISO 8601)" },
+      overlap: {
+        takes: "MODE",
+        summary: "wait: replace the id's delayed job, and run after its unfinished one",
+      },
       ...JOB_FLAGS,
     },
     examples: [`job create events '{"to":"ada"}' --id welcome-ada --delay-ms 60000`],

@@ -10,7 +10,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { JobActions, SendValue } from "./job_actions.tsx";
 import { Children } from "./job_children.tsx";
 import { Timeline, Waits } from "./job_timeline.tsx";
-import { isFinal, type Job, nameOf, queueIn, refOf, TONES } from "./queue.ts";
+import { isFinal, type Job, nameOf, type Queue, queueIn, refOf, TONES } from "./queue.ts";
 import { firstStartOf, waitsOf } from "./timeline.ts";
 
 /** The page of one job. `id` is the job's id or `ref`. */
@@ -54,7 +54,7 @@ export function JobPage(
                 )}
                 <Timeline queue={queue} job={job} waits={waits} onDone={query.reload} />
                 <div class="columns">
-                  <Summary job={job} />
+                  <Summary queue={queue} job={job} />
                   <Contents job={job} />
                 </div>
                 {job.calls?.map((call) =>
@@ -68,9 +68,9 @@ export function JobPage(
   );
 }
 
-function Summary({ job }: { job: Job }): JSX.Element {
+function Summary({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
   const scope = useScope();
-  const { parent, progress, addedAt, dueAt, startedAt, finishedAt } = job;
+  const { parent, waitsFor, progress, addedAt, dueAt, startedAt, finishedAt } = job;
   const firstStart = firstStartOf(job);
   return (
     <Card title="Details">
@@ -91,6 +91,7 @@ function Summary({ job }: { job: Job }): JSX.Element {
               {parent.id} in {parent.queue}
             </a>
           ),
+          "Waits for": waitsFor && <a href={queue.link("job", waitsFor)}>{waitsFor}</a>,
           Reference: job.ref,
           Priority: job.priority,
           Attempts: job.attempts,

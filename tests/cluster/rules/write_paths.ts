@@ -193,6 +193,10 @@ export const WRITE_PATHS: readonly WritePath[] = [
   native("deno.job_add_strict", "job", async (w, value) => {
     return await (await queue(w)).add(value, { key: w.subject, expiresInMs: HOURLY.everyMs });
   }, { position: POSITIONS.job }),
+  native("deno.job_add_waiting", "job", async (w, value) => {
+    const options = { id: crypto.randomUUID(), key: w.subject, overlap: "wait" } as const;
+    return await (await queue(w)).add(value, options);
+  }),
   native("deno.job_send", "value", async (w, value) => {
     await (await queue(w)).job(receiverOf(value)).send(value.slice(0, 128), value);
   }, { position: POSITIONS.receiver }),

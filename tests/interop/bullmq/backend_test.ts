@@ -21,6 +21,8 @@ const QUEUES = [
   ...[
     ...["plain", "released", "raised", "closing"],
     "counted",
+    "synced",
+    "raced",
     "edited",
     "declared",
     "bullmq.bull_a_b.ed63dc9932fdbc751a14a26f",
@@ -65,6 +67,56 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals([promoted.length, promoted[0].data, await queue.getDelayedCount()], [1, "new", 0]);
     const [postponed] = await afterEditAnd((job) => job.changeDelay(2 * delay));
     assertEquals([postponed.data, postponed.delay], ["new", 2 * delay]);
+  });
+
+  await step("keepLastIfActive runs the last change after the active job", async (open) => {
+    const queue = open.queue("synced");
+    const opts = { delay: 1, deduplication: { id: "doc", keepLastIfActive: true } };
+    const change = async (data: number) => (await queue.add("sync", data, opts)).id;
+    const ran: number[] = [];
+    const first = Promise.withResolvers<void>();
+    const id = await change(1);
+    assertEquals(await change(2), id);
+    open.worker("synced", async ({ data }: Untyped) => {
+      if (ran.push(data) === 1) await first.promise;
+    }, { concurrency: 4 });
+    await poll(() => ran.length === 1);
+    assertEquals(await change(3), id);
+    await (await queue.getDelayed())[0].remove();
+    assertEquals([await change(4), await change(5)], [id, id]);
+    assertEquals([await queue.getDeduplicationJobId("doc"), (await queue.getJob(id)).id], [id, id]);
+    await sleep(200);
+    assertEquals(ran, [1]);
+    first.resolve();
+    await poll(async () => await queue.getCompletedCount() === 2);
+    assertEquals(ran, [1, 5]);
+  });
+
+  await step("keepLastIfActive loses no change of producers that race a job", async (open) => {
+    await using other = await connectTo(broker);
+    const second = new bullmq.Queue("raced", { connection: {} }, bullmqBackend(other));
+    const queues = [open.queue("raced"), second];
+    const seen = { version: 0, synced: 0, running: 0, maxRunning: 0 };
+    open.worker("raced", async () => {
+      const { version } = seen;
+      seen.maxRunning = Math.max(seen.maxRunning, ++seen.running);
+      await sleep(version % 4);
+      seen.synced = version;
+      seen.running--;
+      if (version % 3 === 0) throw new Error("failed");
+    }, { concurrency: 4 });
+    const change = async (queue: Untyped, afterMs: number) => {
+      await sleep(afterMs);
+      seen.version++;
+      await queue.add("sync", {}, { deduplication: { id: "doc", keepLastIfActive: true } });
+    };
+    for (let round = 0; round < 60; round++) {
+      const racing = queues.map((queue, at) => change(queue, (round >> at) % 12));
+      await Promise.all([change(queues[0], 0), ...racing]);
+      await poll(() => seen.synced === seen.version, { everyMs: 1 });
+    }
+    assertEquals(seen.maxRunning, 1);
+    await second.close();
   });
 
   await step("a native worker and a BullMQ worker share one queue", async (open) => {

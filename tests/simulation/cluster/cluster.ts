@@ -31,6 +31,8 @@ export const FLOWS = "flows";
 export const CONTESTED = "contested";
 /** The queue whose oldest jobs keep postponing themselves (`PostponedJobs`). */
 export const POSTPONED = "postponed";
+/** The queue whose jobs wait for the previous job with their id (`DebouncedJobs`). */
+export const DEBOUNCED = "debounced";
 /** The stream that is written with ids and conditions (`CheckedWrites`). */
 export const CHECKED = "checked";
 /** The stream whose records have subjects (`FilteredReaders`). */
@@ -154,7 +156,7 @@ export class SimulatedCluster {
 
   /** Creates the streams and the cache of the random workload. */
   async createResources(): Promise<void> {
-    for (const stream of [...STREAMS, SCRATCH, TIMED, TAGGED, CONTESTED, POSTPONED]) {
+    for (const stream of [...STREAMS, SCRATCH, TIMED, TAGGED, CONTESTED, POSTPONED, DEBOUNCED]) {
       await this.createStream(stream);
     }
     const retention = { max_size_bytes: RETAINED_BYTES };

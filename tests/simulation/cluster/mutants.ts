@@ -41,6 +41,28 @@ export const MUTANTS: readonly Mutant[] = [
     to: "&& false) return OUT_OF_TURN;",
     profile: "does not overtake one with an id",
   },
+  // Safeguards of jobs that wait for the previous job with their id.
+  {
+    name: "a timer does not wait for the previous job",
+    file: "core/queue/jobs/add_jobs.ts",
+    from: "const after = body.waits &&",
+    to: "const after = false &&",
+    profile: "debounced jobs take turns",
+  },
+  {
+    name: "a new leader fires a timer that has to wait",
+    file: "core/queue/jobs/job_clock.ts",
+    from: "if (this.#ledger.isUnfinished(stored.after))",
+    to: "if (false)",
+    profile: "debounced jobs take turns",
+  },
+  {
+    name: "a cancelled timer forgets the job that it waited for",
+    file: "core/queue/actions/timer_writes.ts",
+    from: "...after !== undefined && { after },",
+    to: "",
+    profile: "debounced jobs take turns",
+  },
   // Safeguards of cache read leases.
   {
     name: "a follower votes for another leader before its lease grant expires",

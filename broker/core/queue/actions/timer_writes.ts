@@ -37,13 +37,14 @@ export class TimerWrites {
     return timer.request === (request ?? timer.request) ? timer : null;
   }
 
-  /** Cancels a timer for all groups, which frees its id. */
-  cancel(id: string, { request }: Timer): Promise<void> {
+  /** Cancels a timer for all groups, which frees its id unless the timer waits for a job. */
+  cancel(id: string, { request, after }: Timer): Promise<void> {
     const entry = {
       type: "cancelled",
       offset: this.#on.log.tail,
       request,
       takenUntilMs: 0,
+      ...after !== undefined && { after },
     } as const;
     this.#on.changes.add(null, "cancelled", id);
     return this.#jobs.ledger.put(PREFIX.id + id, entry);

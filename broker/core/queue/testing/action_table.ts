@@ -136,7 +136,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     run: (world) => world.groups.actions.unpark(world.group(), 0),
   },
   "replace": {
-    requests: ["deno.job_add", "deno.job_add_strict"],
+    requests: ["deno.job_add", "deno.job_add_strict", "deno.job_add_waiting"],
     async run(world) {
       const next = job("new", { ...NAMED, replace: true, dueMs: world.wallMs + 9 * HOUR_MS });
       return (await add(world, next))[0]!.isDuplicate;

@@ -210,7 +210,7 @@ export const SCENARIOS: Scenarios = {
       for (const stream of [FLOWS, WORKED]) await create(cluster, "stream", stream);
       const flows = new FlowJobs(cluster, await cluster.connect());
       const workers = new JobWorkers(cluster, (problem) => flows.problems.push(problem));
-      workers.alsoWork = (client, host) => flows.work(client, host);
+      workers.otherQueues.push(flows);
       await flows.start();
       const disturb = () => workers.disturb().then(() => sleep(1000));
       await throughFailovers(cluster, FLOWS, [() => flows.step(), disturb]);

@@ -5,7 +5,7 @@ import type { ClientStatus, FelixClient, GroupWorker, Job } from "@felix/client"
 import { ClosedError } from "@felix/client/errors";
 import { poll, sleep } from "../../../support/poll.ts";
 import { type SimulatedCluster, WORKED } from "../cluster.ts";
-import { type Period, SimulatedProcess } from "../scheduler.ts";
+import { type Period, type Scheduler, SimulatedProcess } from "../scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
@@ -31,21 +31,26 @@ export interface WorkerProcess {
   /** Periods in which the process was stalled, partitioned, without a token or dead. */
   readonly faults: Period[];
   worker: GroupWorker | null;
-  /** The worker for a second queue, if `JobWorkers.alsoWork` started one in this process. */
-  other?: GroupWorker | undefined;
+  /** The workers of `JobWorkers.otherQueues` in this process. */
+  others: readonly GroupWorker[];
   /** End of the process's current or most recent stall. */
   stalledUntilMs: number;
   stoppedMs: number;
 }
 
-/** One call of a handler. Times of events that have not happened are `Infinity`. */
-export interface Run {
+/** One call of the handler of any queue. */
+export interface HandlerCall {
   /** The text that this handler call returns, or throws as its error's message. */
   readonly label: string;
-  readonly job: Job<JobData>;
+  readonly job: Pick<Job, "signal">;
   readonly host: WorkerProcess;
-  readonly startMs: number;
   outcome: "running" | "returned" | "threw";
+}
+
+/** One call of a handler. Times of events that have not happened are `Infinity`. */
+export interface Run extends HandlerCall {
+  readonly job: Job<JobData>;
+  readonly startMs: number;
   /** When the job's abort signal fired, if the handler listens to it. */
   abortedMs: number;
   /** Whether the job's abort signal fired because its worker was being stopped. */
@@ -61,8 +66,8 @@ export class JobWorkers {
   isDraining = false;
   /** Whether every handler succeeds at once, as after a bug fix. */
   isFixed = false;
-  /** Starts a worker of another queue in each process, which then shares its faults. */
-  alsoWork: ((client: FelixClient, host: WorkerProcess) => GroupWorker) | null = null;
+  /** Each process also starts a worker of these queues, which then shares its faults. */
+  readonly otherQueues: { work(client: FelixClient, host: WorkerProcess): GroupWorker }[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #report: (problem: string) => void;
   readonly #current: WorkerProcess[] = [];
@@ -103,7 +108,7 @@ export class JobWorkers {
     this.#replace(host);
     return new Promise((resolve) =>
       host.process.after(0, async () => {
-        await Promise.all([host.worker!.stop(), host.other?.stop()]);
+        await Promise.all([host.worker!, ...host.others].map((worker) => worker.stop()));
         host.process.kill();
         resolve();
       })
@@ -126,6 +131,7 @@ export class JobWorkers {
       process,
       faults: [],
       worker: null,
+      others: [],
       stalledUntilMs: -Infinity,
       stoppedMs: Infinity,
     };
@@ -144,8 +150,8 @@ export class JobWorkers {
       const connect = () => this.#cluster.connect({ hooks: { onStatus } });
       const client = await poll(connect, { everyMs: 1000, deadlineMs: Infinity });
       host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
-      host.other = this.alsoWork?.(client, host);
-      await Promise.all([host.worker.done, host.other?.done]).catch((error) => {
+      host.others = this.otherQueues.map((queue) => queue.work(client, host));
+      await Promise.all([host.worker, ...host.others].map(({ done }) => done)).catch((error) => {
         // Restart a worker that ends with `group_removed`: if a power failure loses the group's
         // state, the worker takes the group for deleted.
         if (error.code !== "group_removed") throw error;
@@ -183,7 +189,7 @@ export class JobWorkers {
       wasStopped: false,
     };
     scheduler.trace(host.process.name, `${run.label} (${kind} ${job.id}, attempt ${job.attempts})`);
-    for (const older of runs) this.#checkOverlap(older, run);
+    for (const older of runs) checkOverlap(scheduler, older, run, this.#report);
     runs.push(run);
     if (!this.isFixed) {
       // Cover both cases: a worker watches for cancellation only if the handler reads its signal.
@@ -211,14 +217,22 @@ export class JobWorkers {
       this.#cluster.scheduler.trace(run.host.process.name, `${run.label}: ${signal.reason}`);
     });
   }
+}
 
-  #checkOverlap(older: Run, newer: Run): void {
-    const isRunning = ({ outcome, host }: Run) => outcome === "running" && !host.process.isDead;
-    if (!isRunning(older) || !isRunning(newer)) return;
-    const leftMs = older.host.stalledUntilMs + TICK_MS - this.#nowMs;
-    if (leftMs > 0) older.host.process.after(leftMs + 1, () => this.#checkOverlap(older, newer));
-    else if (!older.job.signal.aborted) {
-      this.#report(`${newer.label} overlaps ${older.label}, whose signal has not fired`);
-    }
+/** Reports two calls that run together, unless the signal of the older one has fired. */
+export function checkOverlap(
+  scheduler: Scheduler,
+  older: HandlerCall,
+  newer: HandlerCall,
+  report: (problem: string) => void,
+): void {
+  const isRunning = ({ outcome, host }: HandlerCall) =>
+    outcome === "running" && !host.process.isDead;
+  if (!isRunning(older) || !isRunning(newer)) return;
+  const leftMs = older.host.stalledUntilMs + TICK_MS - scheduler.events.now;
+  if (leftMs > 0) {
+    older.host.process.after(leftMs + 1, () => checkOverlap(scheduler, older, newer, report));
+  } else if (!older.job.signal.aborted) {
+    report(`${newer.label} overlaps ${older.label}, whose signal has not fired`);
   }
 }

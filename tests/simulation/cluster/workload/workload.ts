@@ -16,6 +16,7 @@ import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "../clu
 import { KafkaWorkload } from "../kafka/kafka_workload.ts";
 import { CheckedWrites } from "./checked_writes.ts";
 import { ContestedJobs } from "./contested_jobs.ts";
+import { DebouncedJobs } from "./debounced_jobs.ts";
 import { ErasedData } from "./erased_data.ts";
 import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
@@ -212,8 +213,9 @@ export class Workload {
     const contested = new ContestedJobs(this.#cluster, [client, this.#consumers[1]!.client]);
     const postponed = new PostponedJobs(this.#cluster, client);
     this.#workers = worked.workers;
-    worked.workers.alsoWork = (client, host) => flows.work(client, host);
-    this.#jobs = [timed, limited, worked, flows, contested, postponed];
+    const debounced = new DebouncedJobs(this.#cluster, client);
+    worked.workers.otherQueues.push(flows, debounced);
+    this.#jobs = [timed, limited, worked, flows, contested, postponed, debounced];
     const started = timed.start(this.#consumers[0]!.client);
     await Promise.all([
       started,
@@ -221,6 +223,7 @@ export class Workload {
     ]);
     this.#repeat(500, () => contested.step());
     this.#repeat(3000, () => postponed.add());
+    this.#repeat(300, () => debounced.step());
     this.#repeat(1500, () => flows.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(400, () => timed.step());
