@@ -54,7 +54,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: "core/queue/jobs/job_clock.ts",
     from: "if (this.#ledger.isUnfinished(stored.after))",
     to: "if (false)",
-    profile: "debounced jobs take turns",
+    profile: "a new leader lets a job wait",
   },
   {
     name: "a cancelled timer forgets the job that it waited for",

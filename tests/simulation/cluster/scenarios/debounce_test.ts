@@ -35,6 +35,22 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
+  "a new leader lets a job wait for the previous one": {
+    async run(cluster) {
+      const [leader] = await create(cluster, "stream", "orders");
+      const queue = (await cluster.connect()).queue("orders");
+      const first = await queue.add(1, { id: "doc" });
+      const next = await queue.add(2, { id: "doc", overlap: "wait" });
+      leader.kill();
+      await nextLeader(cluster, "orders", leader);
+      await poll(() => next.info());
+      await sleep(5000);
+      assertEquals((await next.info())?.state, "delayed");
+      await first.cancel();
+      await poll(async () => (await next.info())?.state === "waiting");
+    },
+  },
+
   "debounced jobs take turns while leaders and workers die": {
     async run(cluster) {
       await create(cluster, "stream", WORKED);
