@@ -249,6 +249,23 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals([await queue.getJobSchedulersCount(), read], [30, 6]);
   });
 
+  await test.step("an add with keepLastIfActive always needs the newer request", async () => {
+    await using other = await connectTo(broker);
+    const native: Untyped = other.queue("synced");
+    const { jobs } = await native.link();
+    const add = jobs.add.bind(jobs);
+    const sent: unknown[] = [];
+    jobs.add = (...request: Untyped[]) => {
+      sent.push(request[1][0].job.waits);
+      return add(...request);
+    };
+    const queue = new bullmq.Queue("synced", { connection: {} }, bullmqBackend(other));
+    await using _closes = { [Symbol.asyncDispose]: () => queue.close() };
+    await queue.add("sync", {}, { deduplication: { id: "plain" } });
+    await queue.add("sync", {}, { deduplication: { id: "first", keepLastIfActive: true } });
+    assertEquals(sent, [undefined, false]);
+  });
+
   await test.step("without deno_job_options, schedulers and limiters work, and warn", async () => {
     const [native, factory] = await watched(
       "older",

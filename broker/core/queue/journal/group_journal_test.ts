@@ -10,7 +10,7 @@ import {
   journalEnvironment,
   settled,
 } from "../testing/group_fixture.ts";
-import { VERSION_KEY } from "./journal_format.ts";
+import { NEWEST_VERSION, VERSION_KEY } from "./journal_format.ts";
 
 function range(from: number, to: number): number[] {
   return Array.from({ length: to - from }, (_, at) => from + at);
@@ -244,7 +244,7 @@ Deno.test("a journal format conversion loses no group state and no pending write
 Deno.test("a journal of a later version is refused", async () => {
   const world = await GroupWorld.open(1);
   const newer = await CacheLog.open(world.journalLog, journalEnvironment());
-  await newer.put(VERSION_KEY, Uint8Array.of(6), null, 0);
+  await newer.put(VERSION_KEY, Uint8Array.of(NEWEST_VERSION + 1), null, 0);
   const error = await assertRejects(() => world.restart(), StorageError, "newer release");
   assertEquals(error.code, "newer_release");
 });
@@ -253,7 +253,7 @@ Deno.test("a later version is recognized after an entry that is not understood",
   const world = await GroupWorld.open(1);
   const newer = await CacheLog.open(world.journalLog, journalEnvironment());
   await newer.put(`${VERSION_KEY}-unknown`, Uint8Array.of(1), null, 0);
-  await newer.put(VERSION_KEY, Uint8Array.of(6), null, 0);
+  await newer.put(VERSION_KEY, Uint8Array.of(NEWEST_VERSION + 1), null, 0);
   const error = await assertRejects(() => world.restart(), StorageError);
   assertEquals(error.code, "newer_release");
 });
