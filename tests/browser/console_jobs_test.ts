@@ -193,7 +193,8 @@ async function activeJob({ tab, client }: Setting): Promise<void> {
 }
 
 async function waitingJob({ tab, client }: Setting): Promise<void> {
-  const queue = client.queue("synced", { create: true });
+  await createStream(tab, "synced");
+  const queue = client.queue("synced");
   await queue.add(1, { id: "doc" });
   await queue.add(2, { id: "doc", overlap: "wait" });
   await tab.go("queues/synced/workers/job/doc");
