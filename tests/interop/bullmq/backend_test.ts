@@ -87,7 +87,11 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals([await queue.getDeduplicationJobId("doc"), (await queue.getJob(id)).id], [id, id]);
     await sleep(200);
     assertEquals(ran, [1]);
+    const events = open.events("synced");
+    await events.waitUntilReady();
+    const completed = once(events, "completed");
     first.resolve();
+    assertEquals((await completed)[0].jobId, id);
     await poll(async () => await queue.getCompletedCount() === 2);
     assertEquals(ran, [1, 5]);
   });
