@@ -6,7 +6,11 @@ import { QueueLink } from "./queue_link.ts";
 
 function shardsWith(lookUp: () => Promise<number>, timeoutMs: number) {
   const core = { settings: { requestTimeoutMs: 30_000 } };
-  const link = { core, jobs: { groups: { checkOpen() {} }, currentShardCount: lookUp }, scope: {} };
+  const link = {
+    core,
+    jobs: { groups: { checkMayAsk() {} }, currentShardCount: lookUp },
+    scope: {},
+  };
   return QueueLink.prototype.shards.call(link, { timeoutMs });
 }
 
