@@ -97,7 +97,8 @@ export interface BlockingRecord extends RecordReference {
 export interface ListGroupsOptions extends CallOptions {
   /**
    * Waits until every shard has a leader that serves its groups, which needs a durable stream. By
-   * default, the list waits three seconds for such a shard, and then omits it with a warning.
+   * default, the list waits three seconds for such a shard, or half of a short `timeoutMs`, and
+   * then omits it with a warning.
    */
   readonly allShards?: boolean;
 }

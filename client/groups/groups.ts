@@ -70,17 +70,17 @@ export class Groups {
   }
 
   /**
-   * Stops all workers; resolves once all their claims are settled. Handlers still running after
-   * most of `drainMs` are abandoned, which leaves time to return their records.
+   * Abandons the handlers that still run after most of `drainMs`, which leaves time to return their
+   * records. Returns a function that cancels this.
    */
-  async drained(drainMs: number): Promise<void> {
-    const stop = backgroundTimeout(() => this.#cancelWaits(), drainMs * TIMEOUT_SHARE);
-    try {
-      await Promise.all([this.stopWorkers(), this.#pollsEnded()]);
-      await this.settles.drained();
-    } finally {
-      stop();
-    }
+  abandonWithin(drainMs: number): () => void {
+    return backgroundTimeout(() => this.#cancelWaits(), drainMs * TIMEOUT_SHARE);
+  }
+
+  /** Stops all workers; resolves once all their claims are settled. */
+  async drained(): Promise<void> {
+    await Promise.all([this.stopWorkers(), this.#pollsEnded()]);
+    await this.settles.drained();
   }
 
   /** Lets the workers take no further records, and resolves once they have stopped. */

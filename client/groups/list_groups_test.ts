@@ -101,6 +101,15 @@ test("a list omits a shard that stays without a leader, with a warning", async (
   assertEquals([await client.stream("orders").groups(), warnings.texts.length], [[], 1]);
 });
 
+test("a list with a short time limit omits such a shard before its end", async () => {
+  using _warnings = captureWarnings(/groups\(\) leaves out shards/);
+  await using broker = await withLog(Infinity, "on_commit");
+  await using client = await connectTo(broker);
+  for (const timeoutMs of [150, 2000]) {
+    assertEquals(await client.stream("orders").groups({ timeoutMs }), []);
+  }
+});
+
 test("a list does not wait for a stream in memory, which has no groups", async () => {
   await using broker = await withLog(Infinity);
   await using client = await connectTo(broker);

@@ -6,6 +6,8 @@ import { ClosedError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { connectTo } from "../support/dev_client.ts";
+import { testInMemory } from "../support/permissions.ts";
+import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const HOUR = { delayMs: 3_600_000 };
@@ -127,3 +129,20 @@ Deno.test("close refuses a new write while it waits for another", async () => {
   const late = [() => queue.resume(), () => queue.add(1), () => group.seek("latest")];
   await Promise.all([paused, closed, ...late.map((write) => assertRejects(write, ClosedError))]);
 });
+
+testInMemory(
+  "close returns a running job, although a write has taken half of its time",
+  async () => {
+    await using broker = await DevBroker.start({ durable: true, catalog });
+    await using other = await connectTo(broker);
+    const job = await other.queue("orders").add(1, { attempts: 1 });
+    const client = await connectTo(broker, { logger });
+    let isRunning = false;
+    client.queue("orders").work(() => new Promise(() => isRunning = true));
+    await poll(() => isRunning);
+    const schema = z.number().refine(() => sleep(2500).then(() => true));
+    await Promise.all([client.stream("events", { schema }).publish(1), client.close()]);
+    const info = await job.info();
+    assertEquals([info?.state, info?.attempts], ["waiting", 0]);
+  },
+);
