@@ -55,9 +55,12 @@ const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 /** A broker, the control plane or a client. */
 type Machine = { readonly process: SimulatedProcess };
 
-/** Like `eventually`, with the time to move a machine's shards one by one over a slow link. */
+/** The time to move a machine's shards one by one over a slow link. */
+export const MOVES_MS = 120_000;
+
+/** Like `eventually`, with the time for such moves. */
 function whileMoving(what: string, problem: () => Promise<string | null>): Promise<void> {
-  return eventually(what, problem, 120_000);
+  return eventually(what, problem, MOVES_MS);
 }
 
 export class SimulatedCluster {

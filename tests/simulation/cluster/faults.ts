@@ -4,7 +4,7 @@ import { CRASH_SHAPES, SimulatedDisk } from "@felix/storage";
 import { sleep, within } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedBroker } from "./broker.ts";
-import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
+import { MOVES_MS, SCRATCH, type SimulatedCluster } from "./cluster.ts";
 import type { SimulatedProcess } from "./scheduler.ts";
 import { LIVENESS_MS } from "./workload/liveness.ts";
 import { eventually, ignoreFailedCall } from "./workload/liveness.ts";
@@ -67,7 +67,7 @@ const TABLE = {
       const count = random.pick([1, 2, 3, 4].filter((count) => count !== length));
       note(`from ${length} to ${count} workers`);
       const resized = cluster.resize(target, count);
-      return () => within(resized, "the retirement of surplus workers", LIVENESS_MS);
+      return () => within(resized, "the retirement of surplus workers", MOVES_MS);
     },
   },
   "power-loss": {
