@@ -15,7 +15,7 @@ import {
   printedLink,
 } from "./console_tab.ts";
 
-const SHOW_AGE = "Show the age of the oldest unfinished record";
+const SHOW_AGE = "Show oldest age";
 
 interface Setting {
   readonly broker: DevBroker;
@@ -58,6 +58,13 @@ async function jobPage({ tab, client }: Setting): Promise<void> {
   });
   await tab.page.getByRole("link", { name: "Parked (1)" }).click();
   await tab.row("monthly").getByRole("link", { name: "a/b" }).click();
+  const trace = tab.page.getByText("the root cause");
+  await trace.waitFor({ state: "attached" });
+  assertEquals(await trace.isVisible(), false);
+  await tab.page.getByText("Attempt 1:").click();
+  await tab.sees(/^parked$/, tab.page.locator(".heading"));
+  const cards = await tab.page.locator("main h2").allTextContents();
+  assertEquals(cards.slice(0, 4), ["Waiting for", "Data", "Details", "Timeline"]);
   for (const text of ['"month": 7', "the root cause", `logged ${MARKUP}`, "10,000 in wide"]) {
     await tab.sees(text);
   }
@@ -76,7 +83,7 @@ async function jobPage({ tab, client }: Setting): Promise<void> {
 
   await tab.go("queues");
   await eventually(async () => {
-    const [, , , , , active, parked] = await tab.row("reports").locator("td").allTextContents();
+    const [, , , , active, parked] = await tab.row("reports").locator("td").allTextContents();
     return active === "0" && parked === "1";
   }, "a parked job that is not counted as active");
   await tab.go("queues/reports");
@@ -305,7 +312,7 @@ async function viewer({ broker, browser, tab: { page } }: Setting): Promise<void
     "streams": /^30$/,
     "streams/orders": "order 29.",
     "queues/large": "small",
-    "queues/reports/workers/job/0@0": "the root cause",
+    "queues/reports/workers/job/0@0": "Attempt 1:",
     "queues/checkout/workers/job/undecided": "times out in",
     "queues/events/workers/schedules": "digest",
     "queues/events/workers/settings": "5 per 1 s",
@@ -349,7 +356,7 @@ async function blockedGroup({ tab, client }: Setting): Promise<void> {
   const error = tab.row("orders.7").getByText(MARKUP);
   assert(await error.evaluate((cell) => cell.scrollWidth <= cell.clientWidth), "it is not cut");
   await tab.click(SHOW_AGE);
-  await tab.sees(/oldest unfinished record: \d+ m?s$/);
+  await tab.sees(/Oldest unfinished: \d+ m?s$/);
   await tab.audit();
 }
 

@@ -78,7 +78,7 @@ Deno.test("a backup under load and through a failover restores into another clus
     assert(second.copied_bytes < second.bytes - 6_000_000, "only new records are copied");
     assertMatch(await shell.type(backUp!), /copied 0 B[^]*Verified backup 3/);
     assertMatch(await shell.type(restoreOne!), /complete\nRestored stream .*orders-old from/);
-    await assertRejects(() => felix("backup restore backups orders"), Error, "exists already");
+    await assertRejects(() => felix("backup restore backups orders"), Error, "name only those");
     await assertRejects(() => felix("backup restore backups"), Error, "nothing was restored");
     await assertRejects(
       () => shell.type(`felix backup create other --credentials ${credentials}`),

@@ -30,15 +30,15 @@ export function GroupTable(
       empty={empty}
       columns={[
         ["Stream / group", name, "text"],
-        ["Added/s", ({ addedPerSecond }) => rate(addedPerSecond), "number"],
-        ["Finished/s", ({ finishedPerSecond }) => rate(finishedPerSecond), "number"],
         ["Unfinished", ({ lag }) => count(lag), "number"],
+        ["Dead", dead, "number"],
         ["Waiting", jobs("waiting"), "number"],
         ["Active", jobs("active"), "number"],
         ["Parked", jobs("parked"), "number"],
         ["Retrying", jobs("retrying"), "number"],
         ["Delayed", jobs("delayed"), "number"],
-        ["Dead", dead, "number"],
+        ["Added/s", ({ addedPerSecond }) => rate(addedPerSecond), "number"],
+        ["Finished/s", ({ finishedPerSecond }) => rate(finishedPerSecond), "number"],
       ]}
     />
   );

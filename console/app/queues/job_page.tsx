@@ -1,4 +1,4 @@
-// One job: what it waits for, its timeline, data and children. It refreshes until the job ends.
+// One job: what it waits for, its data, timeline and children. It refreshes until the job ends.
 
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
@@ -33,6 +33,7 @@ export function JobPage(
     <>
       <Heading
         title={`Job ${found ? nameOf(found) : id}`}
+        state={found && <Badge tone={TONES[found.state]}>{found.state}</Badge>}
         parent={{ title: `${name} / ${group}`, href: queue.link(found?.state ?? "") }}
       >
         {offersSend && <SendValue queue={queue} job={found} onDone={query.reload} />}
@@ -52,11 +53,11 @@ export function JobPage(
                 {waits.length > 0 && (
                   <Waits queue={queue} job={job} waits={waits} onDone={query.reload} />
                 )}
-                <Timeline queue={queue} job={job} waits={waits} onDone={query.reload} />
                 <div class="columns">
-                  <Summary queue={queue} job={job} />
                   <Contents job={job} />
+                  <Summary queue={queue} job={job} />
                 </div>
+                <Timeline queue={queue} job={job} waits={waits} onDone={query.reload} />
                 {job.calls?.map((call) =>
                   call.kind === "children" && call.count > 0 &&
                   <Children key={call.idPrefix} queue={queue} parent={refOf(job)} call={call} />
@@ -76,7 +77,6 @@ function Summary({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
     <Card title="Details">
       <Details
         of={{
-          State: <Badge tone={TONES[job.state]}>{job.state}</Badge>,
           Progress: progress === undefined ? undefined : <Progress value={progress} />,
           Error: job.error ?? job.resultError,
           Name: job.name,

@@ -87,9 +87,9 @@ function rowOf(moment: Exclude<Moment, { kind: "run" }>, job: Job, waits: readon
       return { label, tone: "warn", name, note, body: <pre>{failures[index]!.message}</pre> };
     }
     case "attempt": {
-      const { failure, failure: { attempt, message, stack } } = moment;
+      const { attempt, message, stack } = moment.failure;
       const body = (
-        <details open={failure === job.errors!.at(-1) && TONES[job.state] !== "good"}>
+        <details class="trace">
           <summary>Attempt {attempt}: {message.slice(0, 200)}</summary>
           <pre class="muted">{stack}</pre>
         </details>

@@ -40,8 +40,8 @@ export function OldestUnfinished({ queue }: { queue: Queue }): JSX.Element {
   if (isShown) return <Age queue={queue} />;
   return (
     <p>
-      <button type="button" onClick={() => setShown(true)}>
-        Show the age of the oldest unfinished record
+      <button type="button" title="Of the oldest unfinished record" onClick={() => setShown(true)}>
+        Show oldest age
       </button>
     </p>
   );
@@ -64,7 +64,7 @@ function Age({ queue }: { queue: Queue }): JSX.Element {
   const reason = timeMs === "forbidden" ? "It needs the permission stream.read" : error?.message;
   return (
     <p title={reason}>
-      <span class="muted">Age of the oldest unfinished record:</span>{" "}
+      <span class="muted">Oldest unfinished:</span>{" "}
       {isKnown ? duration(Math.max(0, Date.now() - timeMs)) : "–"}
     </p>
   );

@@ -1,4 +1,4 @@
-// One queue: its counts and rates, its jobs by state, its schedules, workers and settings.
+// One queue: its counts, its jobs by state, its schedules, workers, settings and rates.
 
 import type { JobCounts, JobState } from "@felix/client";
 import type { JSX } from "preact";
@@ -82,9 +82,9 @@ export function QueuePage(
     <>
       <Heading
         title={`${name} / ${group}`}
+        state={isPaused && <Badge tone="warn">Paused</Badge>}
         parent={{ title: "Queues", href: scope.link("queues") }}
       >
-        {isPaused && <Badge tone="warn">Paused</Badge>}
         <FindJob queue={queue} />
         {state.data && (
           <Action
@@ -108,17 +108,18 @@ export function QueuePage(
           }}
         />
       </Heading>
-      {state.data && <OldestUnfinished queue={queue} />}
       {state.data && <Ordering queue={queue} />}
-      {state.data && <Rates queue={queue} />}
       <Loaded query={state}>
         {({ counts }) => (
           <>
-            <Tabs
-              tabs={labels(counts, completed.data ?? undefined, scope.can(["node.view"]))}
-              current={current}
-              link={queue.link}
-            />
+            <div class="counts">
+              <Tabs
+                tabs={labels(counts, completed.data ?? undefined, scope.can(["node.view"]))}
+                current={current}
+                link={queue.link}
+              />
+              <OldestUnfinished queue={queue} />
+            </div>
             {current === "schedules" && <Schedules queue={queue} onChange={state.reload} />}
             {current === "workers" && <Workers name={name} group={group} />}
             {current === "settings" && <Settings queue={queue} />}
@@ -134,6 +135,7 @@ export function QueuePage(
           </>
         )}
       </Loaded>
+      {state.data && <Rates queue={queue} />}
     </>
   );
 }

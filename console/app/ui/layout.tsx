@@ -5,9 +5,10 @@ import type { ComponentChildren, JSX } from "preact";
 /** The color of a state. */
 export type Tone = "good" | "warn" | "bad";
 
-/** A page's title, with its actions as children. `parent`: the list that it belongs to. */
-export function Heading({ title, parent, children }: {
+/** A page's title and `state`, with its actions as children. `parent`: its list. */
+export function Heading({ title, state, parent, children }: {
   title: string;
+  state?: ComponentChildren;
   parent?: { readonly title: string; readonly href: string };
   children?: ComponentChildren;
 }): JSX.Element {
@@ -15,7 +16,10 @@ export function Heading({ title, parent, children }: {
     <div class="heading">
       <div>
         {parent && <a href={parent.href}>‹ {parent.title}</a>}
-        <h1>{title}</h1>
+        <div class="row">
+          <h1>{title}</h1>
+          {state}
+        </div>
       </div>
       <div class="row">{children}</div>
     </div>
