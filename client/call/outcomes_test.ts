@@ -90,6 +90,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "group.ackAll": ({ group, claim }, o) => group.ackAll([claim], o),
     "group.discard": ({ group }, o) => group.discard(RECORD, o),
     "group.redrive": ({ group }, o) => group.redrive(RECORD, o),
+    "group.sendRedrive": ({ group }, o) => (group as FelixGroup).sendRedrive(RECORD, o),
     "group.update": ({ group }, o) => (group as FelixGroup).update({ ordered: true }, o),
     "group.seek if new": ({ group }, o) => group.seek("earliest", { ...o, ifNew: true }),
     "queue.add": ({ queue }, o, value) => queue.add(value, o),
@@ -127,7 +128,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
 const LOOKUPS = ["stream.routing", "stream.ackDurability", "cache.shards"];
 /** Rows whose error in doubt keeps the class and code of its cause, also after a timeout. */
 const KEEPS_CLASS =
-  /^(job\.|cache\.(touch|clear)|queue\.(?!add)|group\.(discard|redrive|update|seek if))/;
+  /^(job\.|cache\.(touch|clear)|queue\.(?!add)|group\.(discard|redrive|sendRedrive|update|seek if))/;
 
 /** Methods that send no request of their own: they are local, or made of the rows above. */
 const WITHOUT_REQUEST: Record<keyof Handles, string> = {
