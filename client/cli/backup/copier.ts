@@ -10,7 +10,7 @@ import { resourcesOf, shardId } from "./manifest.ts";
 import type { Piece, Resource, SavedLog } from "./manifest.ts";
 import { PieceWriter } from "./piece_writer.ts";
 import type { Progress } from "./progress.ts";
-import { recordsUntil } from "./record_headers.ts";
+import { recordsUntil, runsBack } from "./record_headers.ts";
 import { isTransient, shardOf, SHORT_TIMEOUT_MS } from "./site.ts";
 import type { Site } from "./site.ts";
 import type { TransferStream } from "./transfer_stream.ts";
@@ -35,6 +35,8 @@ interface Task {
   readonly writer: PieceWriter;
   readonly untilMicros: number;
   readonly lastMicros: Map<string, number>;
+  /** Whether it has cut logs in which the times run back. */
+  hasStep: boolean;
 }
 
 type GrowingLog = Omit<SavedLog, "next" | "pieces"> & { next: number; pieces: Piece[] };
@@ -58,6 +60,8 @@ export class Copier {
   readonly #unfinished = new Set<string>();
   /** By shard and log, the time of the last record that was added since the shard's last copy. */
   readonly #added = new Map<string, Map<string, number>>();
+  /** By shard and log, the time of the last record that this backup has added. */
+  readonly #endMicros = new Map<string, number>();
   /** Whether a shard has timed out. */
   #isHurried = false;
   #checkpointMs = performance.now();
@@ -93,7 +97,7 @@ export class Copier {
       );
     const lastMicros = this.#added.get(id) ?? new Map<string, number>();
     this.#added.set(id, lastMicros);
-    const task: Task = { id, writer: this.#takeWriter(), untilMicros, lastMicros };
+    const task: Task = { id, writer: this.#takeWriter(), untilMicros, lastMicros, hasStep: false };
     let isDeleted = false;
     try {
       await this.#site.transfer({
@@ -120,6 +124,8 @@ export class Copier {
     } finally {
       this.#idleWriters.push(task.writer);
     }
+    // After a clock has stepped back, one time is not the same moment in each of a shard's logs.
+    if (task.hasStep) return await this.copy(resource, shard, Infinity);
     this.#added.delete(id);
     return { logs: this.#held[id]!, newestMicros: Math.max(-1, ...lastMicros.values()) };
   }
@@ -196,11 +202,12 @@ export class Copier {
   }
 
   async #download(
-    { id, writer, untilMicros, lastMicros }: Task,
+    task: Task,
     stream: TransferStream,
     opened: readonly BackupLog[],
     progressed: () => void,
   ): Promise<void> {
+    const { id, writer, untilMicros, lastMicros } = task;
     const heldOf = ({ log }: BackupLog) => this.#held[id]!.find((each) => each.log === log);
     const isCut = untilMicros < Infinity && !this.#unfinished.has(id) &&
       opened.every((log) => continues(log, heldOf(log)) && hasSameLeader(log, heldOf(log)));
@@ -213,6 +220,7 @@ export class Copier {
     }
     for (const log of lacking) {
       const end = log.next;
+      const key = `${id} ${log.log}`;
       // Pages come in order, so the rest of a log that is cut has to be read, except in the last.
       const isLast = log === lacking.at(-1);
       for (let position = endOfPieces(log); position < (isLast ? log.next : end);) {
@@ -222,10 +230,12 @@ export class Copier {
         }
         stream.send({ type: "deno.backup_read" });
         if (position < log.next) {
+          task.hasStep ||= isCut && runsBack(records, this.#endMicros.get(key) ?? 0);
           const kept = recordsUntil(records, isCut ? untilMicros : Infinity);
           if (kept !== null) {
             await writer.append(log.pieces, kept.bytes, kept.next, kept.fingerprint);
             lastMicros.set(log.log, kept.lastMicros);
+            this.#endMicros.set(key, kept.lastMicros);
           }
           if (kept?.next !== next) log.next = endOfPieces(log);
         }

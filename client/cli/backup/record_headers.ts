@@ -44,6 +44,17 @@ export function recordsUntil(page: Uint8Array, untilMicros: number): Records | n
   };
 }
 
+/** Whether a record of `page` is older than its predecessor, given that of the first. */
+export function runsBack(page: Uint8Array, previousMicros: number): boolean {
+  const view = new DataView(page.buffer, page.byteOffset, page.length);
+  for (let at = 0; at < page.length; at += sizeAt(view, at)) {
+    const micros = numberAt(view, at + TIME_AT);
+    if (micros < previousMicros) return true;
+    previousMicros = micros;
+  }
+  return false;
+}
+
 /** The records of `bytes` from offset `base` on. */
 export function recordsFrom(bytes: Uint8Array, base: number): Uint8Array {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
