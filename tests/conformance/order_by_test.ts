@@ -95,7 +95,7 @@ test("a verdict settles its own record, and the claim's methods refuse", async (
   await using _ = group.consume(async (claim) => {
     await sleep(3);
     if (numberOf(claim) === 100) return "deadLetter";
-    if (numberOf(claim) !== 200) return;
+    if (numberOf(claim) !== 200 || errors.size > 0) return;
     for (const call of [claim.ack(), claim.nack(), claim.extend(1000), claim.deadLetter()]) {
       await call.catch((error) => errors.add(`${error.code}: ${error.message}`));
     }
@@ -104,6 +104,16 @@ test("a verdict settles its own record, and the claim's methods refuse", async (
   assertEquals(await group.deadLetters(), [{ shard: 0, offset: 100n }]);
   assertEquals(errors.size, 1);
   assertMatch([...errors][0]!, /^invalid_argument: .*with orderBy, a handler cannot settle/);
+});
+
+test("an ack that is not awaited fails its record, and not the process", async (group) => {
+  const errors: string[] = [];
+  const onError = (error: unknown) => (errors.push(`${error}`), "deadLetter" as const);
+  await using _ = group.consume((claim) => {
+    if (numberOf(claim) === 100) void claim.ack();
+  }, { orderBy, onError });
+  await drained(group);
+  assertMatch(errors.join("\n"), /^.*with orderBy, a handler cannot settle.*$/);
 });
 
 test("stop() starts no further handler of a run, and skips no record", async (group) => {

@@ -57,6 +57,8 @@ interface Progress {
 export class EntityRuns {
   readonly #consumer: EntityConsumer;
   readonly #results = new WeakMap<Claim, PromiseSettledResult<unknown>>();
+  /** The records whose handlers have tried to settle them, and so fail. */
+  readonly #refusals = new WeakMap<Claim, Error>();
   readonly #waiting = new Deque<() => void>();
   #freeSlots: number;
 
@@ -91,7 +93,7 @@ export class EntityRuns {
     const entries: Entry[] = [];
     for (const [index, claim] of claims.entries()) {
       try {
-        const plain = withoutControl(claim);
+        const plain = withoutControl(claim, (error) => this.#refusals.set(claim, error));
         const record = decode === undefined ? plain : await decode(plain, job) as Claim;
         entries.push({ index, claim, record, entity: entityOf(orderBy(record)) });
       } catch (reason) {
@@ -126,6 +128,7 @@ export class EntityRuns {
       let result: PromiseSettledResult<unknown>;
       try {
         const value = await this.#consumer.handler(entry.record, run.job);
+        if (this.#refusals.has(entry.claim)) throw this.#refusals.get(entry.claim);
         result = { status: "fulfilled", value };
       } catch (reason) {
         result = { status: "rejected", reason };
@@ -162,20 +165,25 @@ function entityOf(result: unknown): string {
   throw new InvalidArgumentError({ message, operation });
 }
 
-function refuseControl(): Promise<never> {
-  const message = "with orderBy, a handler cannot settle or extend its record, because earlier " +
-    'records may still be running: return, throw, or return a verdict such as "deadLetter"';
-  return Promise.reject(new InvalidArgumentError({ message, operation }));
-}
-
-function withoutControl(claim: HeldClaim): Claim {
+/** A record whose methods reject, and call `onRefusal`. */
+function withoutControl(claim: HeldClaim, onRefusal: (error: Error) => void): Claim {
+  const refuse = (): Promise<never> => {
+    const message = "with orderBy, a handler cannot settle or extend its record, because earlier " +
+      'records may still be running: return, throw, or return a verdict such as "deadLetter"';
+    const error = new InvalidArgumentError({ message, operation });
+    onRefusal(error);
+    const refusal = Promise.reject(error);
+    // A call that is not awaited must not end the process.
+    refusal.catch(() => {});
+    return refusal;
+  };
   return Object.assign(recordOf(claim), {
     deadline: claim.deadline,
     settled: false,
-    ack: refuseControl,
-    nack: refuseControl,
-    extend: refuseControl,
-    deadLetter: refuseControl,
+    ack: refuse,
+    nack: refuse,
+    extend: refuse,
+    deadLetter: refuse,
     [Symbol.asyncDispose]: () => Promise.resolve(),
   });
 }
