@@ -6,6 +6,7 @@ import { UnsupportedError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
 import { RawConnection } from "../../conformance/raw_client.ts";
+import { delayRelay } from "../../support/delay_relay.ts";
 import { connectTo } from "../../support/dev_client.ts";
 import { freePortRange } from "../../support/free_ports.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
@@ -19,7 +20,7 @@ const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
   ...["limit", "large", "many", "older", "line", "untaken", "bulk", "upsert", "kept", "ids"],
   ...[
-    ...["plain", "released", "raised", "closing"],
+    ...["plain", "released", "raised", "closing", "limited", "burst", "gone"],
     "counted",
     "synced",
     "raced",
@@ -121,6 +122,48 @@ Deno.test("BullMQ on Felix", async (test) => {
     }
     assertEquals(seen.maxRunning, 1);
     await second.close();
+  });
+
+  await step("more adds than may be in flight keep their order", async (open) => {
+    const queue = open.queue("burst");
+    const numbers = Array.from({ length: 3000 }, (_, n) => n);
+    await Promise.all(numbers.map((n) => queue.add("row", n, n % 7 ? {} : { jobId: `row-${n}` })));
+    const jobs = await queue.getJobs(["waiting"], 0, -1, true);
+    assertEquals(jobs.map(({ data }: Untyped) => data), numbers);
+  });
+
+  await step("a distant worker does not collect its limiter's jobs for a burst", async (open) => {
+    await open.queue("limited").addBulk(Array(400).fill({ name: "mail", data: {} }));
+    await using relay = await delayRelay(broker.port, 20);
+    const address = `127.0.0.1:${relay.port}`;
+    const route = { transport: "tcp", addresses: address, mapAddress: () => address } as const;
+    await using distant = await connectTo(broker, route);
+    const opts = { connection: {}, concurrency: 400, limiter: { max: 100, duration: 1000 } };
+    const collected = Promise.withResolvers<number>();
+    let claimed = 0;
+    const handler = () => collected.resolve(claimed);
+    const worker = new bullmq.Worker("limited", handler, opts, bullmqBackend(distant));
+    worker.on("active", () => claimed++);
+    const count = await collected.promise;
+    await worker.close();
+    assert(count < 400, `${count} jobs were claimed before the first one started`);
+  });
+
+  await step("a job that is gone or has not completed gets Redis's errors", async (open) => {
+    const queue = open.queue("gone");
+    await queue.add("job", {});
+    const job = await open.worker("gone", null).getNextJob("token");
+    await assertRejects(() => job.retry("completed"), Error, "is not in the completed state");
+    await queue.obliterate({ force: true });
+    await assertRejects(() => job.moveToWait("token"), Error, "Missing key for job");
+    await assertRejects(() => job.retry("completed"), Error, "Missing key for job");
+  });
+
+  await step("keepLastIfActive ignores a ttl, and so its extend", async (open) => {
+    const queue = open.queue("gone");
+    const opts = { deduplication: { id: "doc", ttl: 1, extend: true, keepLastIfActive: true } };
+    const first = await queue.add("sync", {}, opts);
+    assertEquals((await queue.add("sync", {}, opts)).id, first.id);
   });
 
   await step("a native worker and a BullMQ worker share one queue", async (open) => {
