@@ -8,10 +8,10 @@ import { connectTo } from "../../testing/fixture.ts";
 import { on } from "../../testing/scripts.ts";
 import { bullmqBackend } from "../bullmq.ts";
 import type { Backend } from "./backend.ts";
-import { MAX_IN_FLIGHT, Turns } from "./turns.ts";
+import { MAX_CALLS, Turns } from "./turns.ts";
 
-const TIMEOUT_MS = 2 * MAX_IN_FLIGHT;
-const BURST = 4 * MAX_IN_FLIGHT;
+const TIMEOUT_MS = 2 * MAX_CALLS;
+const BURST = 4 * MAX_CALLS;
 
 /** A `Queue` and a `Worker`, whose broker takes 1 ms for each of its first `served` lookups. */
 async function open(resources: AsyncDisposableStack, served = Infinity) {
@@ -51,7 +51,7 @@ for (const [name, call] of Object.entries(CALLS)) {
     const all = Promise.all(burst((id) => call(queue, id).then(() => ended++)));
     await sleep(10);
     await worker.getState("own");
-    assert(ended < 2 * MAX_IN_FLIGHT, `the worker waited for ${ended} calls`);
+    assert(ended < 2 * MAX_CALLS, `the worker waited for ${ended} calls`);
     await all;
   });
 }
@@ -72,12 +72,12 @@ test("a queue closes only when all its calls have started", async () => {
   let ended = 0;
   const all = Promise.all(burst((id) => queue.getState(id).then(() => ended++)));
   await queue.close();
-  assert(ended >= BURST - MAX_IN_FLIGHT);
+  assert(ended >= BURST - MAX_CALLS);
   await all;
 });
 
 test("calls start in their order, and one timeout among responses fails no other", async () => {
-  const turns = new Turns();
+  const turns = new Turns(MAX_CALLS);
   const started: string[] = [];
   const ends = await Promise.allSettled(burst((id) =>
     turns.run(async () => {
