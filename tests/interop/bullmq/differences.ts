@@ -1,5 +1,5 @@
-// The differences that docs/bullmq.md lists, by their numbers there. Rule: the comparison allows
-// no other, and each is allowed in one place: most here, and the others cite their numbers.
+// The differences that docs/bullmq.md lists. Rule: the comparison allows no other, and each is
+// allowed in one place: most here, and the others under a comment that begins "Difference:".
 
 import type { Untyped } from "./library.ts";
 import type { JobEvent, Side } from "./side.ts";
@@ -8,7 +8,7 @@ import type { JobEvent, Side } from "./side.ts";
 const PRIORITY_SCORE = 2 ** 32;
 
 /**
- * Difference 2: a job that has run comes before the others of its priority, and keeps that priority
+ * Difference: a job that has run comes before the others of its priority, and keeps that priority
  * through `retryJobs` and `promoteJobs`. Rearranges Redis so; `ran` has names by their first runs.
  */
 export async function reorder(side: Side, redis: Untyped, ran: readonly string[]): Promise<void> {
@@ -24,7 +24,7 @@ export async function reorder(side: Side, redis: Untyped, ran: readonly string[]
   await change.exec();
 }
 
-/** Difference 6: a retried job takes its deduplication id again, unless a later job has had it. */
+/** Difference: a retried job takes its deduplication id again, unless a later job has had it. */
 export async function retake(
   side: Side,
   redis: Untyped,
@@ -43,19 +43,19 @@ export function numberOf(name: string): number {
   return Number(name.slice("job-".length));
 }
 
-/** Difference 7: a scheduler has no `iterationCount`. */
+/** Difference: a scheduler has no `iterationCount`. */
 export function plainScheduler(scheduler: Untyped): object | undefined {
   return scheduler && { ...scheduler, iterationCount: undefined };
 }
 
-/** Difference 9: the events that Felix adds for a job that the call `step` took out of `state`. */
+/** Difference: the events that Felix adds for a job that the call `step` took out of `state`. */
 export function removalEvents(step: string, state: string): JobEvent[] {
   if (!/^(drain|clean|obliterate)/.test(step) || isFinished(state)) return [];
   return [{ event: "removed", prev: state === "waiting" ? "wait" : state }];
 }
 
 /**
- * Difference 9: there is no `removed` for a finished job, and a job that is replaced at once may
+ * Difference: there is no `removed` for a finished job, and a job that is replaced at once may
  * have no events. `isKnown`: the job was there before the call `step`, or is there after it.
  */
 export function isCompared({ event, prev }: JobEvent, step: string, isKnown: boolean): boolean {

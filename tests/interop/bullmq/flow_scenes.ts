@@ -72,17 +72,17 @@ async function steppedFlows(stage: Stage, random: Random, grows = false): Promis
   const work = async () => {
     const [worker, taken] = [random.pick(workers), [] as Untyped[]];
     for (let job; (job = await worker.getNextJob("token", { block: false }));) taken.push(job);
-    // Differences 2 and 13: the order among retried jobs and parents.
+    // Difference: the order among retried jobs and parents.
     for (const job of taken.sort((one, other) => one.id.localeCompare(other.id))) {
       seen.push([job.id, !!job.deferredFailure, await job.getChildrenValues()]);
       try {
         if (job.deferredFailure) throw new bullmq.UnrecoverableError("a child failed");
         if (grows && jobs.length < 40 && random.chance(0.4)) {
           await grow(job);
-          // Difference 13: this write shows the worker the child of another process.
+          // Difference: this write shows the worker the child of another process.
           await job.log("grown");
         }
-        // Difference 2: if a removal ended the wait, Redis would drop the priority.
+        // Difference: if a removal ended the wait, Redis would drop the priority.
         const waits = grows && random.chance(0.8) && !job.priority;
         if (waits && await job.moveToWaitingChildren("token")) continue;
         if (random.chance(0.3)) throw new Error("503");
@@ -114,7 +114,7 @@ async function steppedFlows(stage: Stage, random: Random, grows = false): Promis
       async (job) => await job.isDelayed() || await job.isCompleted() || await grow(job),
       (job) => job.removeUnprocessedChildren(),
       async (job) => {
-        // Difference 2: Redis would drop the priorities.
+        // Difference: Redis would drop the priorities.
         for (const each of await queueOf(job).getFailed()) if (each.priority) await each.retry();
         await queueOf(job).retryJobs({ timestamp: Date.now() + 1000 });
       },

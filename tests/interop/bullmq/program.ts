@@ -42,7 +42,7 @@ export class Program {
   readonly #names = new Map<string, string>();
   /** By deduplication id, the number of the last job that took it. */
   readonly #newest = new Map<string, number>();
-  /** Difference 6: after `obliterate`, the `ttl` of a job that a rule had removed still lasts. */
+  /** Difference: after `obliterate`, the `ttl` of a job that a rule had removed still lasts. */
   #deduplications = DEDUPLICATIONS;
   readonly #midnightMs = Math.floor(Date.now() / DAY_MS) * DAY_MS;
   #jobs = 0;
@@ -213,7 +213,7 @@ export class Program {
       [`obliterate ${isForced}`, async ({ queue, held }) => {
         await queue.obliterate({ force: isForced });
         held.clear();
-        // Difference 1: Redis would use its ids again.
+        // Difference: Redis would use its ids again.
         if (queue !== this.sides[0].queue) return;
         await this.redis.set(queue.toKey("id"), this.#jobs);
         this.#deduplications = this.#deduplications.map((each) => ({ ...each, id: `${each.id}+` }));
@@ -240,7 +240,7 @@ export class Program {
       Promise.all(
         this.#deduplications.map(async ({ id, ttl }) => {
           const key = side.keyOf(await side.queue.getDeduplicationJobId(id));
-          // Difference 6: the answer is unreliable once a job with a `ttl` has been removed.
+          // Difference: the answer is unreliable once a job with a `ttl` has been removed.
           return ttl && !this.#states.has(key) ? null : key;
         }),
       ));

@@ -8,7 +8,7 @@ const EVENTS = [
   ...["added", "waiting", "delayed", "active", "progress", "completed", "failed", "removed"],
   "retries-exhausted",
 ];
-/** Difference 9: the events that Felix lacks, or merges. */
+/** Difference: the events that Felix lacks, or merges. */
 const OTHER_EVENTS = ["duplicated", "deduplicated", "cleaned", "paused", "resumed", "drained"];
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -84,7 +84,7 @@ export class Side implements AsyncDisposable {
     for (const owner of this.#owners) await owner.waitUntilReady();
   }
 
-  /** Difference 1: a generated id is known by the name of the first job that got it. */
+  /** Difference: a generated id is known by the name of the first job that got it. */
   added(job: Untyped): string {
     if (!this.#keys.has(job.id)) this.#keys.set(job.id, job.opts.jobId ?? job.name);
     this.#jobs.set(this.keyOf(job.id), job);
@@ -114,7 +114,7 @@ export class Side implements AsyncDisposable {
   shown(job: Untyped): object | null {
     if (!job) return null;
     if (job.deduplicationId && !this.#keys.has(job.id) && this.#jobs.has(job.name)) {
-      // Difference 1: a job may get another id when a later one takes its deduplication id.
+      // Difference: a job may get another id when a later one takes its deduplication id.
       this.#keys.set(job.id, job.name);
       this.job(job.name).id = job.id;
     }
@@ -123,9 +123,9 @@ export class Side implements AsyncDisposable {
     return {
       ...{ key: this.keyOf(job.id), name, data, progress, priority, attemptsMade, attemptsStarted },
       ...{ failedReason, returnvalue, deduplicationId, stalledCounter },
-      // Difference 4.
+      // Difference: only the last five errors are kept.
       stacktrace: stacktrace.slice(-5),
-      // Difference 10: a job that was moved back may have no `processedOn`.
+      // Difference: a job that was moved back may have no `processedOn`.
       hasTimes: job.finishedOn && job.processedOn <= job.finishedOn,
     };
   }
