@@ -104,7 +104,12 @@ export class Caller {
     };
     const client = await this.#site.connect({ hooks: { onDisconnect } });
     const calls = await Promise.all(rows.map(async (row) => {
-      await (await this.#prepare(row, client))();
+      // Leaders may still be returning from the last operation.
+      const answer = await answerOf(
+        await this.#prepare(row, client),
+        this.#site.lateMs + this.#control.get(row)!.tookMs,
+      );
+      if (isFailure(answer)) this.differences.push({ row: row.name, text: `first: ${answer}` });
       return { row, run: await this.#prepare(row, client) };
     }));
     return async () => {
@@ -114,9 +119,8 @@ export class Caller {
         const startMs = performance.now();
         const answer = await answerOf(run, control.tookMs + this.#site.lateMs);
         if (answer === control.answer) return;
-        const hasCrossed = closesMs.some((closeMs) =>
-          Math.abs(closeMs - startMs) < this.#site.crossingMs
-        );
+        const hasCrossed = answer.includes("OutcomeUnknownError") &&
+          closesMs.some((closeMs) => Math.abs(closeMs - startMs) < this.#site.crossingMs);
         const text = `${what}${hasCrossed ? CROSSED : ""}: ${answer}, not ${control.answer}`;
         this.differences.push({ row: row.name, text });
       }));
