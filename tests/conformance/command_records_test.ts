@@ -221,6 +221,7 @@ async function warning(felix: ConnectedFelix, line: string, input?: Input): Prom
 
 async function guessedTime({ felix }: Setting): Promise<void> {
   assertMatch(await warning(felix, "stream read warned --since Jan/4"), /is read as 2001-01-0/);
+  assertMatch(await warning(felix, "stream read warned --since 2027-01-04T09:00"), /is read as/);
   await printed(felix, "stream read warned --since 2027-01-04");
 }
 
@@ -241,6 +242,8 @@ async function otherShards({ client, felix }: Setting): Promise<void> {
   for (let at = 0; at < 20; at++) await client.stream("three").publish("a", { subject: `s.${at}` });
   const lines = await printed(felix, "stream read three --json");
   assertStringIncludes(await warning(felix, "pub four --records", lines), "no shard above 2");
+  const routed = '{"shard":1,"payload":"published with a routing key"}';
+  assertStringIncludes(await warning(felix, "pub four --records", routed), "no shard above 1");
   await printed(felix, "pub three --records", lines);
   await printed(felix, "pub three --records", lines.split("\n")[0]);
 }

@@ -53,10 +53,10 @@ async function measure(mirror: Mirror, records: number) {
 
 await runBenchmark(async (stop) => {
   const { rows, trials, json, ...options } = readCommandLine(Deno.args, {
-    usage: "deno task bench mirror [ROW...] [--trials N] [--transport tcp] [--smoke] [--json]",
+    usage: "deno task bench mirror [ROW...] [--trials N] [--transport quic] [--smoke] [--json]",
     rows: rowsOf,
     trials: ["trials", 3],
-    transport: "quic",
+    transport: "tcp",
   });
   const turns = new Turns(Object.keys(SYSTEMS), stop);
   if (!json) print(TABLE.head);
