@@ -10,8 +10,8 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const FELIX = new URL("felix.ts", REPOSITORY_ROOT).pathname;
 
-/** Only root can give a file away. */
 function testAsRoot(name: string, fn: () => Promise<void>): void {
+  // Only root can give a file away.
   Deno.test({ name, ignore: Deno.uid() !== 0, fn });
 }
 
