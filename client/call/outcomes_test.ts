@@ -128,7 +128,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
 const LOOKUPS = ["stream.routing", "stream.ackDurability", "cache.shards"];
 /** Rows whose error in doubt keeps the class and code of its cause, also after a timeout. */
 const KEEPS_CLASS =
-  /^(job\.|cache\.(touch|clear)|queue\.(?!add)|group\.(discard|redrive|sendRedrive|update|seek if))/;
+  /^(job\.|cache\.(touch|clear)|queue\.(?!add)|group\.(discard|\w+drive|update|seek if))/;
 
 /** Methods that send no request of their own: they are local, or made of the rows above. */
 const WITHOUT_REQUEST: Record<keyof Handles, string> = {
