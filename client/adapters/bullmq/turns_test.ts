@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import { ScriptedBroker } from "../../../tests/scripted/scripted_broker.ts";
 import { sleep, test } from "../../../tests/scripted/virtual_time.ts";
-import { TimeoutError } from "../../errors/classes.ts";
+import { OutcomeUnknownError, TimeoutError } from "../../errors/classes.ts";
 import { connectTo } from "../../testing/fixture.ts";
 import { on } from "../../testing/scripts.ts";
 import { bullmqBackend } from "../bullmq.ts";
@@ -88,4 +88,16 @@ test("calls start in their order, and one timeout among responses fails no other
   ));
   assertEquals(started, await Promise.all(burst((id) => Promise.resolve(id))));
   assertEquals(ends.filter(({ status }) => status === "rejected").length, 1);
+});
+
+test("unanswered writes fail the calls that have waited as long, and no later one", async () => {
+  const turns = new Turns(1);
+  const about = { message: "silent", operation: "queue.add" };
+  const lost = turns.run(async () => {
+    await sleep(100);
+    throw new OutcomeUnknownError({ ...about, cause: new TimeoutError(100, about) });
+  });
+  const call = () => turns.run(() => Promise.resolve());
+  const ends = await Promise.allSettled([lost, call(), sleep(50).then(call)]);
+  assertEquals(ends.map(({ status }) => status), ["rejected", "rejected", "fulfilled"]);
 });

@@ -24,6 +24,7 @@ const QUEUES = [
     "counted",
     "synced",
     "raced",
+    "reused",
     "edited",
     "declared",
     "bullmq.bull_a_b.ed63dc9932fdbc751a14a26f",
@@ -505,6 +506,19 @@ Deno.test("BullMQ on Felix", async (test) => {
     open.worker("order", ({ data }: Untyped) => void order.push(data));
     await poll(() => order.length === 10);
     assertEquals(order, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  });
+
+  await step("an add that waits for its turn keeps the options of its call", async (open) => {
+    const [queue, adds] = [open.queue("reused"), [] as Promise<unknown>[]];
+    const opts = { deduplication: { id: "" } };
+    for (let n = 0; n < 1100; n++) {
+      opts.deduplication.id = `user-${n}`;
+      adds.push(queue.add("job", n, opts));
+      // BullMQ calls the backend some microtasks later.
+      for (let left = 30; left > 0; left--) await null;
+    }
+    await Promise.all(adds);
+    assertEquals(await queue.count(), 1100);
   });
 
   await step("a worker that is resumed during its pause continues", async (open) => {
