@@ -13,4 +13,9 @@ export interface Difference {
   readonly why: string;
 }
 
-export const DIFFERENCES: readonly Difference[] = [];
+export const DIFFERENCES: readonly Difference[] = ["c7887dd", "3568371"].map((release) => ({
+  release,
+  test: "every request is served to exactly the tokens that the guide names",
+  isInClient: true,
+  why: "It lists today's requests, and has no row for the new `deno.job_add_waiting`.",
+}));
