@@ -1,6 +1,6 @@
-// The counters of a store.
+// The counters and the clock of a store.
 
-import { assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SimulatedDisk } from "./disk/simulated_disk.ts";
 import { StorageError } from "./storage_error.ts";
 import { LogStore } from "./store.ts";
@@ -33,5 +33,28 @@ Deno.test("writes rejected by a full disk are counted, also when creating a segm
     await append();
   }
   assertEquals([log.tail, log.segments], [2, 2]);
+  await store.close();
+});
+
+Deno.test("a store is steady since a record got an earlier time than one of any log", async () => {
+  let micros = 5;
+  const options = { disk: new SimulatedDisk(), root: "/data", owner: "test" };
+  const store = await LogStore.open({ ...options, nowMicros: () => micros });
+  const key = { tenant: "t1", namespace: "ns", name: "mail", shard: 0 };
+  const records = await store.openLog("streams", key);
+  const journal = await store.openLog("groups", key);
+  const wasSteady = async (log: typeof records, at: number) => {
+    const startedMs = performance.now();
+    await new Promise((done) => setTimeout(done, 2));
+    micros = at;
+    await log.append([{ payload: new Uint8Array(1) }]);
+    const elapsedMs = performance.now() - startedMs;
+    return store.steadyMs >= elapsedMs;
+  };
+  assert(await wasSteady(records, 9));
+  assert(await wasSteady(journal, 9));
+  assert(await wasSteady(records, 10));
+  assert(!await wasSteady(journal, 9));
+  assert(await wasSteady(journal, 9));
   await store.close();
 });

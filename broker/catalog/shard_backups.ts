@@ -28,6 +28,11 @@ export class ShardBackups {
     return this.#store.reserve.spareBytes();
   }
 
+  /** For how long the times that this broker gives to records have not run back. */
+  steadyMs(): number {
+    return this.#store.steadyMs;
+  }
+
   /** A stream's effective retention, including the broker's defaults. */
   retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy {
     return this.#shards.retentionOf(shard);

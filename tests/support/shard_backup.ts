@@ -35,3 +35,12 @@ export async function backUpShard(
     },
   });
 }
+
+/** For how long the clock of the shard's leader has not stepped back, as a snapshot states it. */
+export function steadyMsOf(client: FelixClient, shard: BackupShard): Promise<number> {
+  return new Site(client, TIMEOUT_MS).transfer({
+    request: { type: "deno.backup_open", shard, held: [] },
+    opened: "deno.backup_opened",
+    run: (_, { steady_ms }) => Promise.resolve(Number(steady_ms)),
+  });
+}

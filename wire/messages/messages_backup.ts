@@ -89,6 +89,8 @@ export interface BackupOpenedMessage {
   readonly type: "deno.backup_opened";
   /** The shard's logs that have ever held a record. */
   readonly logs: readonly BackupLog[];
+  /** For how long the broker has run without its clock stepping back. Absent before 0.11.0. */
+  readonly steady_ms?: bigint;
 }
 
 /** Asks for the next page of a snapshot; answered by a frame of records, or `ok` at the end. */

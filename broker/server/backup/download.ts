@@ -47,7 +47,8 @@ export class Download {
       }),
       ...position > base && { first: BigInt(position) },
     }));
-    return { type: "deno.backup_opened", logs };
+    const steady_ms = BigInt(Math.floor(this.#backups.steadyMs()));
+    return { type: "deno.backup_opened", logs, steady_ms };
   }
 
   /**

@@ -2,7 +2,7 @@
 // are copied; a copy of a shard is a state that the shard had, either its snapshot or an earlier
 // one; a checkpoint names only fsynced bytes.
 
-import type { BackupLog } from "@felix/wire";
+import type { BackupLog, BackupOpenedMessage } from "@felix/wire";
 import { ProtocolError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
@@ -14,6 +14,7 @@ import { recordsUntil, runsBack } from "./record_headers.ts";
 import { isTransient, shardOf, SHORT_TIMEOUT_MS } from "./site.ts";
 import type { Site } from "./site.ts";
 import type { TransferStream } from "./transfer_stream.ts";
+import type { Clock } from "./world.ts";
 
 /** Number of page requests that are pipelined ahead of the responses. */
 const PAGES_IN_FLIGHT = 4;
@@ -35,6 +36,8 @@ interface Task {
   readonly writer: PieceWriter;
   readonly untilMicros: number;
   readonly lastMicros: Map<string, number>;
+  /** When its latest transfer asked for a snapshot, on the monotonic clock. */
+  askedMs: number;
   /** Whether it has cut logs in which the times run back. */
   hasStep: boolean;
 }
@@ -46,6 +49,10 @@ export class Copier {
   readonly #site: Site;
   readonly #folder: BackupFolder;
   readonly #progress: Progress;
+  readonly #clock: Clock;
+  readonly #startedMs: number;
+  /** By shard, when its last snapshot was asked for. */
+  readonly #askedMs = new Map<string, number>();
   readonly #writers: PieceWriter[] = [];
   readonly #idleWriters: PieceWriter[] = [];
   /**
@@ -70,12 +77,15 @@ export class Copier {
     site: Site,
     folder: BackupFolder,
     progress: Progress,
+    clock: Clock,
     held: Shards,
     isDue: (name: string) => boolean,
   ) {
     this.#site = site;
     this.#folder = folder;
     this.#progress = progress;
+    this.#clock = clock;
+    this.#startedMs = clock.monotonicMs();
     this.#held = held;
     this.#isDue = isDue;
   }
@@ -97,11 +107,14 @@ export class Copier {
       );
     const lastMicros = this.#added.get(id) ?? new Map<string, number>();
     this.#added.set(id, lastMicros);
-    const task: Task = { id, writer: this.#takeWriter(), untilMicros, lastMicros, hasStep: false };
+    const writer = this.#takeWriter();
+    const task: Task = { id, writer, untilMicros, lastMicros, askedMs: 0, hasStep: false };
+    const clock = this.#clock;
     let isDeleted = false;
     try {
       await this.#site.transfer({
         get request() {
+          task.askedMs = clock.monotonicMs();
           return {
             type: "deno.backup_open",
             shard: shardOf(resource, shard),
@@ -112,7 +125,7 @@ export class Copier {
         timeoutMs: this.#isHurried ? SHORT_TIMEOUT_MS : undefined,
         isWorthRetrying: async ({ code }) =>
           !(isDeleted = code === "not_found" && !await this.#exists(resource)),
-        run: (stream, opened, progressed) => this.#download(task, stream, opened.logs, progressed),
+        run: (stream, opened, progressed) => this.#download(task, stream, opened, progressed),
       });
     } catch (error) {
       if (isDeleted) return "deleted";
@@ -122,7 +135,7 @@ export class Copier {
       }
       throw error;
     } finally {
-      this.#idleWriters.push(task.writer);
+      this.#idleWriters.push(writer);
     }
     // After a clock has stepped back, one time is not the same moment in each of a shard's logs.
     if (task.hasStep) return await this.copy(resource, shard, Infinity);
@@ -204,12 +217,16 @@ export class Copier {
   async #download(
     task: Task,
     stream: TransferStream,
-    opened: readonly BackupLog[],
+    { logs: opened, steady_ms }: BackupOpenedMessage,
     progressed: () => void,
   ): Promise<void> {
     const { id, writer, untilMicros, lastMicros } = task;
     const heldOf = ({ log }: BackupLog) => this.#held[id]!.find((each) => each.log === log);
-    const isCut = untilMicros < Infinity && !this.#unfinished.has(id) &&
+    const elapsedMs = this.#clock.monotonicMs() - (this.#askedMs.get(id) ?? this.#startedMs);
+    this.#askedMs.set(id, task.askedMs);
+    // An older broker does not say, which leaves only the records' times to show a step.
+    const isSteady = Number(steady_ms ?? Infinity) > elapsedMs;
+    const isCut = untilMicros < Infinity && isSteady && !this.#unfinished.has(id) &&
       opened.every((log) => continues(log, heldOf(log)) && hasSameLeader(log, heldOf(log)));
     if (!isCut) this.#unfinished.add(id);
     const logs = opened.map((log) => logToFill(log, heldOf(log), isCut));

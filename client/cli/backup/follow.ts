@@ -31,7 +31,7 @@ export interface FollowSettings {
   readonly intervalMs: number;
 }
 
-/** Adds a backup in each round, until the process is told to stop. */
+/** Adds a backup in each round, until the process gets a stop signal. */
 export class Follower {
   readonly #call: Call;
   readonly #world: World;

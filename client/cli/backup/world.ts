@@ -5,9 +5,10 @@ import { Site } from "./site.ts";
 import { LOCAL_VOLUME } from "./volume.ts";
 import type { Volume } from "./volume.ts";
 
-/** The wall clock of the command's machine. */
+/** The clocks of the command's machine. */
 export interface Clock {
   nowMs(): number;
+  monotonicMs(): number;
   /** Waits for `ms`, or until `signal` is aborted. Never rejects. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
@@ -21,7 +22,7 @@ export interface World {
 
 export const REAL_WORLD: World = {
   volume: LOCAL_VOLUME,
-  clock: { nowMs: () => Date.now(), sleep },
+  clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now(), sleep },
   open: Site.open,
 };
 

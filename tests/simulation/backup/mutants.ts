@@ -60,6 +60,14 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 182,
   },
   {
+    name: "rule 4: a shard whose leader's clock has stepped back is cut",
+    file: "copier.ts",
+    from: " && isSteady",
+    to: "",
+    profile: "model",
+    seed: 19,
+  },
+  {
     name: "rule 4: the retry of a whole copy is cut",
     file: "copier.ts",
     from: " && !this.#unfinished.has(id)",

@@ -226,7 +226,8 @@ class Sequence {
       },
       removing: (path) => this.#damagedAt < startedAt && this.#checkRemoval(path),
     });
-    const clock = { nowMs: () => this.#counter / 1000, sleep: () => process.step() };
+    const nowMs = () => this.#counter / 1000;
+    const clock = { nowMs, monotonicMs: nowMs, sleep: () => process.step() };
     const open = () => Promise.resolve(cluster.site(process));
     const commands = backupCommands({ volume, clock, open });
     let [out, error] = ["", null as FelixError | null];

@@ -41,6 +41,8 @@ export class ModelCluster {
   uploadsUntilDeath = Infinity;
   /** Called before each request and each page, so that a test can change the cluster there. */
   onRequest = (): void => {};
+  /** For how long the clock of a log's leader has not stepped back. Older brokers do not say. */
+  steadyMsOf = (_: ModelLog): number | undefined => undefined;
   #broker = "first";
   readonly #unique: Counter;
 
@@ -165,7 +167,10 @@ export class ModelCluster {
       await check();
       return pages.shift();
     };
-    return run({ send() {}, page }, { logs: snapshots.map(({ opened }) => opened) });
+    const logs = snapshots.map(({ opened }) => opened);
+    const steadyMs = this.steadyMsOf(log);
+    const steady_ms = steadyMs === undefined ? undefined : BigInt(steadyMs);
+    return run({ send() {}, page }, { logs, steady_ms });
   }
 }
 

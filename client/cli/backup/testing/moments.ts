@@ -23,8 +23,6 @@ interface Shard {
   readonly live: Map<number, Write>;
   readonly createdMs: number;
   leader: number;
-  /** When its leader's clock last stepped back. */
-  steppedMs: number;
 }
 
 /** An acknowledged write. */
@@ -53,6 +51,8 @@ class Moments {
   readonly #writes: Write[] = [];
   /** How far each broker's clock is ahead of the true time. */
   readonly #aheadMs = Array<number>(BROKERS).fill(0);
+  /** When each broker's clock last stepped back. */
+  readonly #steppedMs = Array<number>(BROKERS).fill(0);
   /** Every value of `#aheadMs`, with the time at which it ended. */
   readonly #pastClocks: { readonly untilMs: number; readonly aheadMs: number }[] = [];
   /** When a compaction, failover, deletion or outage last gave a backup more to do. */
@@ -87,6 +87,10 @@ class Moments {
       for (let left = random.below(3); left > 0; left--) this.#write(scene.nowMs - left / 10);
       if (faults.length > 0 && random.chance(faultChance)) random.pick(faults)();
     };
+    scene.cluster.steadyMsOf = (log) => {
+      const { leader } = this.#shards.find((shard) => shard.log === log)!;
+      return scene.nowMs - this.#steppedMs[leader]!;
+    };
     scene.onManifest = (manifest) => this.#failure ??= this.#judge(manifest);
     for (let left = 20; left > 0; left--) scene.cluster.onRequest();
     if (random.chance(0.5)) {
@@ -113,7 +117,7 @@ class Moments {
       const id = shardId(stream.resource, index);
       const leader = this.#random.below(BROKERS);
       const createdMs = this.#scene.nowMs;
-      this.#shards.push({ id, stream, log, live: new Map(), createdMs, leader, steppedMs: 0 });
+      this.#shards.push({ id, stream, log, live: new Map(), createdMs, leader });
     }
     this.#trace(`create ${name}`);
   }
@@ -176,9 +180,7 @@ class Moments {
       if (chosen < BROKERS && broker !== chosen) continue;
       this.#pastClocks.push({ untilMs: nowMs, aheadMs: before });
       this.#aheadMs[broker] = aheadMs;
-      for (const shard of this.#shards) {
-        if (shard.leader === broker && aheadMs < before) shard.steppedMs = nowMs;
-      }
+      if (aheadMs < before) this.#steppedMs[broker] = nowMs;
     }
     this.#trace(`clocks ${this.#aheadMs}`);
   }
@@ -231,9 +233,7 @@ class Moments {
     for (const cause of writes.filter((write) => !has(write) && !isOverwritten(write))) {
       if (cause.atMs <= startedMs) return broken("write before the start is missing", cause);
       const isReferred = effects.some((e) => e.shard === cause.shard && e.atMs > cause.atMs);
-      if (isReferred && cause.shard.steppedMs < startedMs) {
-        return broken("logs of a shard disagree", cause);
-      }
+      if (isReferred) return broken("logs of a shard disagree", cause);
       if (!skewed && cause.atMs + this.#disagreementMs(startedMs) < newestMs) {
         return broken("effect lacks its cause", cause);
       }

@@ -69,7 +69,8 @@ export class Scene {
         this.onOpen(process);
         return (cluster ?? this.cluster).site(process);
       });
-    const commands = backupCommands({ volume, clock: { nowMs: () => this.nowMs, sleep }, open });
+    const clock = { nowMs: () => this.nowMs, monotonicMs: () => this.nowMs, sleep };
+    const commands = backupCommands({ volume, clock, open });
     const printed: string[] = [];
     const stopped = new AbortController();
     const host: Partial<CommandHost> = {
