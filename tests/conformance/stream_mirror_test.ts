@@ -143,6 +143,12 @@ Deno.test("a cut-over fails after a rehearsal, but not for records that it omits
   const { code, err } = await target.mirror(once, source);
   assertEquals(code, 1);
   assertMatch(err, /^felix: orders was promoted, and lacks records .* copy it again\n$/);
+
+  await target.client.stream("orders").publish("own");
+  const warned = await target.mirror(once, source);
+  assertEquals(warned.code, 0, "a scheduled run continues after a real failover");
+  assertMatch(warned.err, /^orders: warning: orders was promoted, and lacks records /);
+  assertEquals((await target.mirror(once.replace("--once", "--cut-over"), source)).code, 1);
 });
 
 Deno.test("one command promotes several mirrors, and one that fails stops no other", async () => {
@@ -302,6 +308,7 @@ Deno.test("a relay of a promoted stream mirror ends although the source is gone"
     const { code, err } = await target.mirror(ONCE, site);
     assertEquals(code, 0, "a script may repeat a cut-over whose source was removed");
     assertMatch(err, /^orders: warning: the source was not found or reached, /);
+    assertEquals((await target.mirror("run orders --source prod --cut-over", site)).code, 1);
   }
 });
 

@@ -390,16 +390,29 @@ test("rule 9: only a promotion starts a group, and it ends the relay", async (wo
   assertEquals([await running, (await world.status()).status], ["ok", "promoted"]);
 });
 
-test("`isOnce` fails if a promoted mirror lacks records of the source", async (world) => {
+const CUT_OVER = { isOnce: true, isCutOver: true };
+
+test("a cut-over fails if a promoted mirror lacks records of the source", async (world) => {
   await world.copy("a");
   await promote(world.target, "orders");
   world.to.publish("own");
   world.from.failOver();
-  assertEquals(await world.copy(), "ok", "a cut-over may be repeated");
-  assertEquals([await world.copy("b"), world.to.texts], ["mirror_promoted", ["a", "own"]]);
+  assertEquals(await world.run(CUT_OVER), "ok", "a cut-over may be repeated");
+  world.from.publish("b");
+  assertEquals([await world.run(CUT_OVER), world.to.texts], ["mirror_promoted", ["a", "own"]]);
   assertEquals(await world.run(), "ok", "a permanent relay just ends");
-  world.source.create("orders");
-  assertEquals(await world.copy("other"), "mirror_promoted");
+  world.source.create("orders").publish("other");
+  assertEquals(await world.run(CUT_OVER), "mirror_promoted");
+});
+
+test("`isOnce` fails for such a mirror too, but only warns once it is in use", async (world) => {
+  await world.copy("a");
+  await promote(world.target, "orders");
+  world.to.failOver();
+  assertEquals(await world.copy("b"), "mirror_promoted");
+  world.to.publish("own");
+  assertEquals(await world.copy(), "ok");
+  assertMatch(world.log, /warning: orders was promoted, and lacks records/);
 });
 
 test("`isOnce` fails if a promotion ends its copy early", async (world) => {
@@ -433,7 +446,7 @@ test("a promoted mirror does not lack the copies that no relay has saved", async
   await promote(world.target, "orders");
   await running;
   world.to.publish("own");
-  assertEquals([await world.copy(), world.to.texts], ["ok", ["a", "own"]]);
+  assertEquals([await world.run(CUT_OVER), world.to.texts], ["ok", ["a", "own"]]);
 });
 
 test("a promoted mirror lacks the copies that its target has lost", async (world) => {

@@ -9,35 +9,67 @@ import { checkPlace, recordAt, translate } from "./search.ts";
 import type { Definition, MirrorState, ShardState } from "./state.ts";
 
 const PAGE = { maxRecords: 256, maxBytes: 64 * 1024 };
+const NOT_COMPARED = "the source was not found or reached, so the promoted mirror may lack its " +
+  "newer records; check the name and --source";
 
-/** @throws {FelixError} `mirror_promoted`: `source` has records that belong in the target `name` */
-export async function requireAllCopied(
+/** How a single run reports a promoted mirror that may be incomplete. */
+export interface Reporting {
+  /** Whether to fail where it would otherwise warn. */
+  readonly isCutOver?: boolean;
+  log(line: string): void;
+}
+
+/**
+ * Warns if `source` has records that belong in the target `name`.
+ *
+ * @throws {FelixError} `mirror_promoted`: instead, in a cut-over or if the target is not in use
+ */
+export async function checkAllCopied(
   source: MirrorStream,
   target: MirrorStream,
   name: string,
   { definition, shards }: MirrorState,
+  { isCutOver, log }: Reporting,
 ): Promise<void> {
+  let isInUse = false;
   const lacking = await Promise.all(shards.map(async (saved, shard) => {
-    const from = await endOfCopies(target.shard(shard), saved);
-    return await hasUncopied(
-      source.shard(shard % definition.sourceShards),
-      from,
-      definition,
-      shard,
-    );
+    const copy = target.shard(shard);
+    const end = await translate(copy, Infinity);
+    if (typeof await recordAt(copy, { next: end, logId: "" }) !== "string") isInUse = true;
+    const from = await endOfCopies(copy, end, saved);
+    const original = source.shard(shard % definition.sourceShards);
+    return await hasUncopied(original, from, definition, shard);
   }));
   if (!lacking.includes(true)) return;
   const message = `${name} was promoted, and lacks records that the source has; copy into a new ` +
     `stream with --as, or, if that was a rehearsal, delete ${name} in the target's cluster and ` +
     "copy it again";
-  throw new FelixError("mirror_promoted", { message, operation: "mirror" });
+  // After a real failover, a scheduled run finds the records that were left behind.
+  report(message, { isCutOver: isCutOver || !isInUse, log });
 }
 
-/** The place in the source up to which a shard was copied. Relays save none after a promotion. */
-async function endOfCopies(target: ShardLog, { position }: ShardState): Promise<Place> {
+/**
+ * Warns that a promoted mirror cannot be compared with its source.
+ *
+ * @throws {FelixError} `mirror_promoted`: instead, in a cut-over
+ */
+export function reportNotCompared(reporting: Reporting): void {
+  report(NOT_COMPARED, reporting);
+}
+
+function report(message: string, { isCutOver, log }: Reporting): void {
+  if (isCutOver) throw new FelixError("mirror_promoted", { message, operation: "mirror" });
+  log(`warning: ${message}`);
+}
+
+/** The source's place after the copies below `end`. Relays save none after a promotion. */
+async function endOfCopies(
+  target: ShardLog,
+  end: number,
+  { position }: ShardState,
+): Promise<Place> {
   const isSaved = position !== null && await leadsTo(target, position.target);
   const saved = isSaved ? position.source : { next: 0, logId: "" };
-  const end = await translate(target, Infinity);
   const newest = await recordAt(target, { next: Math.max(0, end - 1), logId: "" });
   const origin = typeof newest === "string" ? null : originOf(newest);
   if (origin === null || origin.offset < saved.next) return saved;

@@ -313,6 +313,7 @@ class Sequence {
       keyToken: 2,
       skipsGaps: this.#skipsGaps,
       isOnce,
+      isCutOver: isOnce,
       clock: process.clock,
       signal: ended.signal,
       log: (line) => this.#guard(() => this.#checkLine(relay, line)),
