@@ -16,6 +16,5 @@ export interface Difference {
 export const DIFFERENCES: readonly Difference[] = ["c7887dd", "3568371"].map((release) => ({
   release,
   test: "every request is served to exactly the tokens that the guide names",
-  isInClient: true,
   why: "It lists today's requests, and has no row for the new `deno.job_add_waiting`.",
 }));

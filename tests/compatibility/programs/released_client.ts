@@ -14,7 +14,7 @@ export async function unpack(commit: string, paths: readonly string[], folder: s
 
 /**
  * Unpacks a release's client into `folder`. The scripts at or below the paths in `users` then
- * import it in place of `@felix/client`.
+ * import it in place of `@felix/client` and of today's commands, which cannot use its objects.
  */
 export async function installClient(commit: string, folder: string, users: readonly string[] = []) {
   await unpack(commit, ["client", "wire"], folder);
@@ -34,12 +34,14 @@ async function redirect(name: string, folder: string, paths: readonly string[]):
     const file = typeof exports === "string" ? exports : exports[`.${entry}`];
     return file === undefined ? all : `"file://${folder}/${name}/${file}"`;
   };
+  const inside = new RegExp(`(?<=^(?:import|export|\\}).* from )"(?:\\.\\./)+${name}/`, "gm");
   for (const path of paths) {
     const files = path.endsWith(".ts")
       ? [path]
       : (await readdir(path, { recursive: true })).map((file) => `${path}/${file}`);
     for (const file of files.filter((file) => /\.(?:ts|mjs)$/.test(file))) {
-      await Deno.writeTextFile(file, (await Deno.readTextFile(file)).replace(imports, target));
+      const text = (await Deno.readTextFile(file)).replace(imports, target);
+      await Deno.writeTextFile(file, text.replace(inside, `"file://${folder}/${name}/`));
     }
   }
 }
