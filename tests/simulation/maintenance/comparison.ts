@@ -1,6 +1,7 @@
 // One part of a seed: runs its rows with and without maintenance, and names what differs.
 
-import type { Simulator } from "../cluster/simulator.ts";
+import type { Outcome } from "../cluster/simulation.ts";
+import { Simulator } from "../cluster/simulator.ts";
 import { isFailure } from "./answer.ts";
 import type { Difference } from "./calls/caller.ts";
 import { isExcused } from "./excuses.ts";
@@ -22,24 +23,28 @@ export const PARTS: readonly Part[] = [
 type Options = Pick<Run, "only"> & Pick<MaintenanceTask, "output">;
 type Answers = Readonly<Record<string, string>>;
 
+/**
+ * Runs a task in a worker of its own. Modules keep state from earlier runs, such as the random
+ * prefix of the client's lock names, with which the seed would take another course.
+ */
+export async function runAlone(task: MaintenanceTask): Promise<Outcome> {
+  using simulator = new Simulator();
+  return await simulator.run(task);
+}
+
 /** The differences that no guide excuses, and whatever else has gone wrong. */
 export async function differencesOf(
-  simulator: Simulator,
   seed: number,
   { part, brokers }: Part,
   { only, output }: Options,
 ): Promise<readonly string[]> {
-  const { violations, result } = await simulator.run({
-    seed,
-    run: { part, brokers, only },
-    output,
-  });
+  const { violations, result } = await runAlone({ seed, run: { part, brokers, only }, output });
   if (violations.length > 0) return violations;
   let differences = result as Difference[];
   if (part === "durations") {
     // One broker gives the same answers as three, in a third of the time.
     const run = { part: "control", brokers: 1, only } as const;
-    const control = await simulator.run({ seed, run, output: "none" });
+    const control = await runAlone({ seed, run, output: "none" });
     if (control.violations.length > 0) return control.violations;
     const broken = Object.entries(control.result as Answers)
       .filter(([, answer]) => isFailure(answer) || answer.includes('"never"'));

@@ -3,7 +3,6 @@
 // deno-lint-ignore-file no-console -- a command that prints its results
 
 import { parseArgs } from "node:util";
-import { Simulator } from "../cluster/simulator.ts";
 import { positiveInteger, SEED_FLAGS, seedsOf } from "../seeds.ts";
 import { differencesOf, PARTS } from "./comparison.ts";
 
@@ -28,10 +27,9 @@ export async function main(args: string[]): Promise<number> {
   const failed = new Set<number>();
 
   await Promise.all(Array.from({ length: positiveInteger("jobs", values.jobs) }, async () => {
-    using simulator = new Simulator();
     for (const { seed, part } of tasks) {
       seeds.add(seed);
-      const differences = await differencesOf(simulator, seed, part, options);
+      const differences = await differencesOf(seed, part, options);
       if (differences.length === 0) continue;
       failed.add(seed);
       const row = values.row === "" ? "" : ` --row "${values.row}"`;
