@@ -8,7 +8,12 @@ export class GroupRefused extends Error {
 
   /** `retry`: whether the same request can succeed later. */
   constructor(
-    readonly code: "invalid_request" | "stale_claim" | "limit_exceeded" | "overloaded",
+    readonly code:
+      | "invalid_request"
+      | "stale_claim"
+      | "limit_exceeded"
+      | "overloaded"
+      | "shard_unavailable",
     readonly retry: "fatal" | "retry",
     message: string,
     readonly reason?: string,
@@ -32,6 +37,12 @@ export function stale({ offset, attempts = 0 }: Delivery): GroupRefused {
 export function notHandedOut(offset: number): GroupRefused {
   const message = `offset ${offset} has not been delivered yet`;
   return new GroupRefused("stale_claim", "retry", message);
+}
+
+/** The error for a poll that finds records while its shard is handed over. It is retryable. */
+export function moving(): GroupRefused {
+  const message = "the shard is moving to another broker";
+  return new GroupRefused("shard_unavailable", "retry", message, "moving");
 }
 
 /** The error for a worker whose group was deleted after the worker had first polled it. */
