@@ -2,6 +2,7 @@
 // request id. Values and ids round-trip exactly.
 
 import { assert, assertEquals } from "@std/assert";
+import { testInMemory } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { BaselineClient } from "./baseline_client.ts";
@@ -173,4 +174,21 @@ Deno.test("an in-memory cache never reuses an entry version, even after a restar
     const removed = await ask("cache_delete_if", { version: before });
     assertEquals(removed, { type: "cache_condition_result", applied: true });
   }
+});
+
+// In memory, each write of the broker is one read of the client.
+testInMemory("the first requests are answered early unless another stream is busy", async () => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  const other = await connection.stream(OFFER);
+  const stream = await connection.stream(OFFER);
+  const get = (request_id: number) => ({ type: "cache_get", ...scope, key: "k", request_id });
+  const gets = concat(...Array.from({ length: 40 }, (_, at) => json(get(at))));
+  await stream.ask(get(0));
+  await stream.send(gets);
+  assertEquals(await stream.countTogether(), 16);
+  for (let left = 24; left > 0; left--) await stream.frame();
+  await other.ask(get(0));
+  await stream.send(gets);
+  assertEquals(await stream.countTogether(), 40);
 });

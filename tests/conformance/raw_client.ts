@@ -73,6 +73,14 @@ export class FrameStream {
     }
   }
 
+  /** The number of frames that arrive together with the next one, including it. Takes them. */
+  async countTogether(): Promise<number> {
+    await this.frame();
+    let count = 1;
+    while (this.#cutter.next() !== null) count++;
+    return count;
+  }
+
   /** The next frame, which must be JSON. */
   async message(): Promise<Record<string, unknown>> {
     return readJson(await this.frame());
