@@ -1,12 +1,17 @@
 // Encodes outgoing QMux frames, one per record, into one buffer for the next socket write. Two
-// buffers alternate, so a busy connection allocates none.
+// buffers alternate, so a busy connection allocates none. An idle one passes its large buffers on.
 
 import { FRAME, MAX_RECORD_BYTES, PARAMETER, STREAM_FLAG } from "./frames.ts";
 import type { TransportParameters } from "./frames.ts";
 
 /** Upper bound for a size prefix and the integer fields of a frame. */
 const HEADER_BYTES = 32;
-const EMPTY = new Uint8Array(0);
+const EMPTY: Uint8Array = new Uint8Array(0);
+/** The largest buffer that an idle connection keeps. No budget counts these buffers. */
+const KEPT_BYTES = 256 * 1024;
+const MAX_UNUSED = 4;
+/** Large buffers for the next connection that needs one. */
+const unused: Uint8Array[] = [];
 
 /** Maximum bytes of stream data in one frame. */
 export const MAX_DATA_BYTES = MAX_RECORD_BYTES - HEADER_BYTES;
@@ -63,6 +68,12 @@ export class RecordWriter {
     return records;
   }
 
+  /** Gives up large buffers. Other connections may overwrite the bytes of the last `take`. */
+  release(): void {
+    this.#spare = keptOf(this.#spare);
+    if (this.#length === 0) this.#buffer = keptOf(this.#buffer);
+  }
+
   /** Frees unused memory. */
   shrink(): void {
     this.#spare = EMPTY;
@@ -71,10 +82,18 @@ export class RecordWriter {
 
   #reserve(capacity: number): void {
     if (capacity <= this.#buffer.length) return;
-    const grown = new Uint8Array(Math.max(256, 2 * capacity));
+    let grown = unused.pop() ?? EMPTY;
+    if (grown.length < capacity) grown = new Uint8Array(Math.max(256, 2 * capacity));
     grown.set(this.#buffer.subarray(0, this.#length));
     this.#buffer = grown;
   }
+}
+
+/** Returns a small buffer. Leaves a large one to other connections, and returns an empty one. */
+function keptOf(buffer: Uint8Array): Uint8Array {
+  if (buffer.length <= KEPT_BYTES) return buffer;
+  if (unused.length < MAX_UNUSED) unused.push(buffer);
+  return EMPTY;
 }
 
 /** Writes a variable-length integer and returns the position after it. */

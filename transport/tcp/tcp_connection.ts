@@ -156,6 +156,7 @@ export class TcpConnection implements Connection {
     if (this.#state === "ended") return;
     this.#state = "idle";
     if (this.#hasOutput) this.#schedule();
+    else this.#session.releaseOutput();
   };
 
   #end(info: CloseInfo, hasCloseFrame: boolean): void {

@@ -1,6 +1,6 @@
 // Cases specific to the TCP engine: stray clients, resumed TLS sessions and stalls.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertLess } from "@std/assert";
 import { connect as connectTcp, type Socket } from "node:net";
 import tls, { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { setFlagsFromString } from "node:v8";
@@ -11,6 +11,7 @@ import { certificates } from "../testing/certificates.ts";
 import {
   acceptOne,
   connect,
+  connectBoth,
   failureOf,
   listen,
   pause,
@@ -98,6 +99,38 @@ Deno.test("tcp: a refused dial leaves nothing in memory", async () => {
   }
   // The runtime may still refer to its latest socket.
   assertEquals(held() <= 1, true, `${held()} dials are still in memory`);
+});
+
+Deno.test("tcp: connections pass their large write buffers on, and mix up no bytes", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc");
+  const heldMib = () => {
+    collect();
+    return Deno.memoryUsage().external / 2 ** 20;
+  };
+  // A ping frees the buffers of its sender, so only the readers send one during this test.
+  const listener = await listen(tcpTransport, { idleTimeoutMs: 300_000, keepAliveMs: 100_000 });
+  await using resources = new AsyncDisposableStack();
+  resources.defer(() => listener.close());
+  const pairs = [];
+  while (pairs.length < 20) {
+    const options = { idleTimeoutMs: 300_000, keepAliveMs: 50 };
+    const [server, client] = await connectBoth(tcpTransport, listener, options);
+    resources.defer(async () => void await Promise.all([client.close(), client.closed]));
+    pairs.push({ server, client });
+  }
+  const beforeMib = heldMib();
+  await Promise.all(pairs.map(async ({ server, client }, index) => {
+    for (const length of [1_500_000, 100, 400_000]) {
+      const stream = await server.openUnidirectional();
+      const sent = stream.write(new Uint8Array(length).fill(index + 1)).then(() => stream.finish());
+      const bytes = await readAll((await client.acceptUnidirectional())!);
+      await sent;
+      assertEquals([bytes.length, bytes.findIndex((byte) => byte !== index + 1)], [length, -1]);
+    }
+  }));
+  for (let round = 0; round < 100 && heldMib() - beforeMib >= 10; round++) await pause(50);
+  assertLess(heldMib() - beforeMib, 10);
 });
 
 Deno.test("tcp: the runtime's roots are used once the given CA has failed", async () => {
