@@ -223,6 +223,60 @@ onVirtualClock("adds at a steady rate do not prolong a shutdown", async (broker)
   assert(!(await Promise.all(calls)).includes("outcome_unknown"));
 });
 
+/** The time of a shutdown during which `act` runs ten times a second. */
+async function shutdownBeside(broker: DevBroker, act: () => Promise<unknown>): Promise<number> {
+  await act();
+  const arrivals = setInterval(() => act().catch(() => {}), 100);
+  return await shutdownMs(broker).finally(() => clearInterval(arrivals));
+}
+
+onVirtualClock("retries on new streams do not prolong a shutdown", async (broker) => {
+  await using connection = await RawConnection.connect(broker);
+  await connection.stream();
+  const tookMs = await shutdownBeside(broker, async () => {
+    const stream = await connection.open();
+    await stream.send(json(connection.auth(FULL_OFFER)));
+    await stream.finish();
+  });
+  assert(tookMs < 2000, `${tookMs} ms`);
+});
+
+onVirtualClock("retries on an open stream do not prolong a shutdown", async (broker) => {
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  let requestId = 1;
+  const retry = () => stream.send(publish({ payloads: ["x"], requestId: requestId++ }));
+  const tookMs = await shutdownBeside(broker, retry);
+  assert(tookMs < 2000, `${tookMs} ms`);
+});
+
+for (const [name, offer] of [["ask for no ack", FULL_OFFER], ["read no code", NO_OFFER]] as const) {
+  onVirtualClock(`publishers that ${name} get half of a shutdown's time`, async (broker) => {
+    await using connection = await RawConnection.connect(broker);
+    const stream = await connection.stream(offer);
+    const names = { tenant_id: "t1", namespace: "default", stream: "events" };
+    const acked = json({
+      type: "publish",
+      ...names,
+      payload: "",
+      request_id: 1,
+      ack: "per_message",
+    });
+    const frame = offer === NO_OFFER ? acked : publish({ payloads: ["x"] });
+    const tookMs = await shutdownBeside(broker, () => stream.send(frame));
+    assert(tookMs > 12_500 && tookMs < 15_000, `${tookMs} ms`);
+  });
+}
+
+onVirtualClock("a stream without responses gets half of a shutdown's time", async (broker) => {
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.oneWay();
+  await stream.write(json(connection.auth(FULL_OFFER)));
+  await sleep(100);
+  const tookMs = await shutdownBeside(broker, () => stream.write(publish({ payloads: ["x"] })));
+  assert(tookMs > 12_500 && tookMs < 15_000, `${tookMs} ms`);
+});
+
 onVirtualClock("a worker settles its jobs while its broker shuts down", async (broker) => {
   await using felix = await connectTo(broker);
   const queue = felix.queue("events");

@@ -46,7 +46,8 @@ export class PublishOnlySession {
         // The suspended loop would keep the buffer of a large frame until the next bytes arrive.
         view = null;
         this.#context.metrics.wire.reads++;
-        if (this.#context.draining()) this.#connection.activeMs = this.#context.nowMs();
+        const isAwaited = this.#publisher !== null && !this.#connection.isWindingDown;
+        if (isAwaited) this.#connection.prolongShutdown();
         for (let pause = this.#turn(); pause !== null; pause = this.#turn()) await pause;
       }
     } catch (error) {
