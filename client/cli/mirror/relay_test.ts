@@ -390,28 +390,33 @@ test("rule 9: only a promotion starts a group, and it ends the relay", async (wo
   assertEquals([await running, (await world.status()).status], ["ok", "promoted"]);
 });
 
-const CUT_OVER = { isOnce: true, isCutOver: true };
-
-test("a cut-over fails if a promoted mirror lacks records of the source", async (world) => {
-  await world.copy("a");
+test("a cut-over fails for a promoted mirror, even if that has all records", async (world) => {
+  const cutOver = { isOnce: true, isCutOver: true };
+  world.from.publish("a");
+  assertEquals([await world.run(cutOver), world.to.texts], ["ok", ["a"]]);
   await promote(world.target, "orders");
-  world.to.publish("own");
-  world.from.failOver();
-  assertEquals(await world.run(CUT_OVER), "ok", "a cut-over may be repeated");
-  world.from.publish("b");
-  assertEquals([await world.run(CUT_OVER), world.to.texts], ["mirror_promoted", ["a", "own"]]);
-  assertEquals(await world.run(), "ok", "a permanent relay just ends");
-  world.source.create("orders").publish("other");
-  assertEquals(await world.run(CUT_OVER), "mirror_promoted");
+  assertEquals(await world.run(cutOver), "mirror_promoted");
 });
 
-test("`isOnce` fails for such a mirror too, but only warns once it is in use", async (world) => {
+test("`isOnce` fails if a promoted mirror lacks records of the source", async (world) => {
   await world.copy("a");
   await promote(world.target, "orders");
+  world.from.failOver();
   world.to.failOver();
-  assertEquals(await world.copy("b"), "mirror_promoted");
+  assertEquals(await world.copy(), "ok", "a script may be repeated");
+  assertEquals([await world.copy("b"), world.to.texts], ["mirror_promoted", ["a"]]);
+  assertEquals(await world.run(), "ok", "a permanent relay just ends");
+  world.source.create("orders");
+  assertEquals(await world.copy("other"), "mirror_promoted");
+});
+
+test("`isOnce` only warns of such records once the mirror is in use", async (world) => {
+  await world.copy("a");
+  await promote(world.target, "orders");
   world.to.publish("own");
   assertEquals(await world.copy(), "ok");
+  assert(!world.log.includes("lacks records"));
+  assertEquals(await world.copy("b"), "ok");
   assertMatch(world.log, /warning: orders was promoted, and lacks records/);
 });
 
@@ -446,7 +451,8 @@ test("a promoted mirror does not lack the copies that no relay has saved", async
   await promote(world.target, "orders");
   await running;
   world.to.publish("own");
-  assertEquals([await world.run(CUT_OVER), world.to.texts], ["ok", ["a", "own"]]);
+  assertEquals([await world.copy(), world.to.texts], ["ok", ["a", "own"]]);
+  assert(!world.log.includes("lacks records"));
 });
 
 test("a promoted mirror lacks the copies that its target has lost", async (world) => {

@@ -9,27 +9,32 @@ import { checkPlace, recordAt, translate } from "./search.ts";
 import type { Definition, MirrorState, ShardState } from "./state.ts";
 
 const PAGE = { maxRecords: 256, maxBytes: 64 * 1024 };
-const NOT_COMPARED = "the source was not found or reached, so the promoted mirror may lack its " +
-  "newer records; check the name and --source";
 
-/** How a single run reports a promoted mirror that may be incomplete. */
-export interface Reporting {
-  /** Whether to fail where it would otherwise warn. */
-  readonly isCutOver?: boolean;
-  log(line: string): void;
+export const NOT_COMPARED = "warning: the source was not found or reached, so the promoted " +
+  "mirror may lack its newer records";
+
+/** The error of a cut-over. Even with all records, the mirror may have old groups or filters. */
+export function alreadyPromoted(name: string): FelixError {
+  return promotedError(name, "is already promoted, so nothing more was copied");
+}
+
+function promotedError(name: string, problem: string): FelixError {
+  const message = `${name} ${problem}; copy into a new stream with --as, or, if that was a ` +
+    `rehearsal, delete ${name} in the target's cluster and copy it again`;
+  return new FelixError("mirror_promoted", { message, operation: "mirror" });
 }
 
 /**
  * Warns if `source` has records that belong in the target `name`.
  *
- * @throws {FelixError} `mirror_promoted`: instead, in a cut-over or if the target is not in use
+ * @throws {FelixError} `mirror_promoted`: instead, if the target is not in use
  */
 export async function checkAllCopied(
   source: MirrorStream,
   target: MirrorStream,
   name: string,
   { definition, shards }: MirrorState,
-  { isCutOver, log }: Reporting,
+  log: (line: string) => void,
 ): Promise<void> {
   let isInUse = false;
   const lacking = await Promise.all(shards.map(async (saved, shard) => {
@@ -41,25 +46,10 @@ export async function checkAllCopied(
     return await hasUncopied(original, from, definition, shard);
   }));
   if (!lacking.includes(true)) return;
-  const message = `${name} was promoted, and lacks records that the source has; copy into a new ` +
-    `stream with --as, or, if that was a rehearsal, delete ${name} in the target's cluster and ` +
-    "copy it again";
+  const problem = "was promoted, and lacks records that the source has";
+  if (!isInUse) throw promotedError(name, problem);
   // After a real failover, a scheduled run finds the records that were left behind.
-  report(message, { isCutOver: isCutOver || !isInUse, log });
-}
-
-/**
- * Warns that a promoted mirror cannot be compared with its source.
- *
- * @throws {FelixError} `mirror_promoted`: instead, in a cut-over
- */
-export function reportNotCompared(reporting: Reporting): void {
-  report(NOT_COMPARED, reporting);
-}
-
-function report(message: string, { isCutOver, log }: Reporting): void {
-  if (isCutOver) throw new FelixError("mirror_promoted", { message, operation: "mirror" });
-  log(`warning: ${message}`);
+  log(`warning: ${name} ${problem}; to keep them, copy the source into a new stream with --as`);
 }
 
 /** The source's place after the copies below `end`. Relays save none after a promotion. */

@@ -313,7 +313,6 @@ class Sequence {
       keyToken: 2,
       skipsGaps: this.#skipsGaps,
       isOnce,
-      isCutOver: isOnce,
       clock: process.clock,
       signal: ended.signal,
       log: (line) => this.#guard(() => this.#checkLine(relay, line)),
