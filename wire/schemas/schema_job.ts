@@ -263,6 +263,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("queues", list(QUEUE_ENTRY)),
     required("leaders", list(TEXT)),
     optional("unreadable", list(UNREADABLE_STREAM)),
+    optional("generation_sum", U64),
     optional("next", TEXT),
   ),
   message(

@@ -20,15 +20,23 @@ export async function listQueues(request: QueueListMessage, { context, client }:
   const found = new Map<string, QueueEntry>();
   const leaders = new Set<string>();
   const unreadable = new Map<string, string>();
+  let generation_sum = 0n;
   for (const { definition, shards } of streams.list()) {
     const { stream, durable } = definition;
     if (!durable || definition.tenant !== tenant || definition.namespace !== namespace) continue;
     const path = objectPath(tenant, namespace, stream);
     if (!client.grants.sees("stream", path)) continue;
     for (const shard of shards) {
+      const named = {
+        kind: "stream",
+        tenant,
+        namespace,
+        name: stream,
+        shard: shard.index,
+      } as const;
+      generation_sum += context.cluster?.ownerOf(named).generation ?? 0n;
       if (!shard.active) {
-        const named = { tenant, namespace, name: stream, shard: shard.index };
-        const refusal = notServed(context, { kind: "stream", ...named });
+        const refusal = notServed(context, named);
         if (refusal.leader?.addr) leaders.add(refusal.leader.addr);
         // A shard that has never had a leader is empty.
         else if (!refusal.leader && refusal.reason !== "not_assigned") return refusal;
@@ -57,6 +65,7 @@ export async function listQueues(request: QueueListMessage, { context, client }:
     request_id,
     queues: keys.map((key) => found.get(key)!),
     leaders: [...leaders],
+    generation_sum,
     ...unreadable.size > 0 && {
       unreadable: [...unreadable].map(([stream, message]) => ({ stream, message })),
     },

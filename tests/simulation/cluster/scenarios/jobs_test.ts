@@ -9,6 +9,7 @@ import { type JobKind, JobWorkers } from "../workload/job_workers.ts";
 import { LimitedJobs } from "../workload/limited_jobs.ts";
 import { KEY_CHOICES, PostponedJobs } from "../workload/postponed_jobs.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
+import { currentProcess } from "../scheduler.ts";
 import { TimedJobs } from "../workload/timed_jobs.ts";
 import { WorkedJobs } from "../workload/worked_jobs.ts";
 import { create, moveTo, nextLeader } from "./scene.ts";
@@ -203,6 +204,24 @@ export const SCENARIOS: Scenarios = {
       isRunning = false;
       await listing;
       assertEquals([...lists], ["a,b,c"]);
+    },
+  },
+  "the list of queues lacks none that moves to a broker which has already answered": {
+    async run(cluster) {
+      await create(cluster, "stream", "a");
+      await using client = await cluster.connect();
+      await client.queue("a").add(1);
+      // A whole move then fits between the answers of two brokers.
+      for (const { process } of cluster.brokers) process.delaysMs.set(currentProcess()!.name, 500);
+      const list = async () => (await client.queues()).map(({ name }) => name).join();
+      const lists: Promise<string>[] = [];
+      const arrivals = setInterval(() => lists.push(list()), 100);
+      for (const broker of [...cluster.brokers, ...cluster.brokers.toReversed()]) {
+        await moveTo(cluster, "a", broker);
+        await sleep(2000);
+      }
+      clearInterval(arrivals);
+      assertEquals([...new Set(await Promise.all(lists))], ["a"]);
     },
   },
   "steps and children survive failovers and worker faults": {
