@@ -221,7 +221,7 @@ async function warning(felix: ConnectedFelix, line: string, input?: Input): Prom
 
 async function guessedTime({ felix }: Setting): Promise<void> {
   assertMatch(await warning(felix, "stream read warned --since Jan/4"), /is read as 2001-01-0/);
-  assertMatch(await warning(felix, "stream read warned --since 2027-01-04T09:00"), /is read as/);
+  await printed(felix, "stream read warned --since 2027-01-04T09:00");
   await printed(felix, "stream read warned --since 2027-01-04");
 }
 
