@@ -10,7 +10,11 @@ const LARGE = "GET caches/sessions/entries/large";
 
 Deno.test("near exhaustion, unread downloads hold back only large reads", async () => {
   // A broker always uses more than this, and has less than 2 MiB of it for sending.
-  await using broker = await startBroker({ env: { FELIX_MEMORY_BYTES: `${64 * MIB}` } });
+  const env = { FELIX_MEMORY_BYTES: `${64 * MIB}` };
+  // The scrub's reads would count as those of the refused page.
+  await using broker = await startBroker({
+    env: { ...env, FELIX_DURABLE_SCRUB_BYTES_PER_SEC: "0" },
+  });
   const api = apiOf(broker);
   await api("PUT caches/sessions/entries/large", "x".repeat(8 * MIB));
   await api("PUT caches/sessions/entries/small", "x".repeat(100_000));
