@@ -14,7 +14,10 @@ export function namesOf({ stream, index }: StreamShard): NamedShard {
   return { kind: "stream", tenant, namespace, name, shard: index };
 }
 
-/** Whether to refuse a request at shutdown. Only clients that read error codes retry elsewhere. */
+/**
+ * Whether to refuse a publish or a cache request at shutdown. Only clients that read error codes
+ * retry elsewhere.
+ */
 export function isRedirectedForShutdown(
   context: { draining(): boolean },
   client: ClientInfo,

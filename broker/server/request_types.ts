@@ -77,7 +77,7 @@ export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   readonly servesOwner?: true;
   /** The handler may long-poll, and confirms leadership itself afterwards. */
   readonly waits?: true;
-  /** A worker sends it while it holds or settles a job, so a stopping broker still serves it. */
+  /** A worker sends it while it holds or settles a job, so a stopping broker waits for it. */
   readonly isUnderClaim?: true;
 }
 

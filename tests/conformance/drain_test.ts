@@ -5,12 +5,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
-import { IN_MEMORY } from "../support/permissions.ts";
+import { IN_MEMORY, testWithPermissions } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { json, publish, readAck, readEvents, textOf } from "./frames.ts";
 import { FULL_OFFER, NO_OFFER, RawConnection, type RawStream } from "./raw_client.ts";
 
+const SCOPE = { tenant_id: "t1", namespace: "default" };
 const CLOSED = { by: "peer", applicationCode: 0, reason: "broker shutting down" } as const;
 
 Deno.test("an idle broker stops at once and closes connections with code 0", async () => {
@@ -223,6 +224,25 @@ onVirtualClock("adds at a steady rate do not prolong a shutdown", async (broker)
   assert(!(await Promise.all(calls)).includes("outcome_unknown"));
 });
 
+// The in-memory disk is so fast that no response would ever be owed.
+testWithPermissions("adds that are always in flight do not prolong a shutdown", async () => {
+  const env = { FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "3600000" };
+  await using broker = await DevBroker.start({ durable: true, env });
+  const felix = await connectTo(broker);
+  const queue = felix.queue("events");
+  let added = 0;
+  const producers = Promise.allSettled(Array.from({ length: 64 }, async () => {
+    for (;; added++) await queue.add(1);
+  }));
+  try {
+    await poll(() => added > 200, { what: "load" });
+    assertEquals(await broker.stop(60_000), 0);
+  } finally {
+    await felix.close({ drainMs: 0 });
+    await producers;
+  }
+});
+
 /** The time of a shutdown during which `act` runs ten times a second. */
 async function shutdownBeside(broker: DevBroker, act: () => Promise<unknown>): Promise<number> {
   await act();
@@ -254,10 +274,10 @@ for (const [name, offer] of [["ask for no ack", FULL_OFFER], ["read no code", NO
   onVirtualClock(`publishers that ${name} get half of a shutdown's time`, async (broker) => {
     await using connection = await RawConnection.connect(broker);
     const stream = await connection.stream(offer);
-    const names = { tenant_id: "t1", namespace: "default", stream: "events" };
     const acked = json({
       type: "publish",
-      ...names,
+      ...SCOPE,
+      stream: "events",
       payload: "",
       request_id: 1,
       ack: "per_message",
@@ -287,6 +307,57 @@ onVirtualClock("a worker settles its jobs while its broker shuts down", async (b
   for (const job of jobs) {
     await sleep(300);
     await job.complete(undefined, { timeoutMs: 1000 });
+  }
+  await stopped;
+});
+
+onVirtualClock("other requests are served while a worker keeps the broker up", async (broker) => {
+  await using worker = await connectTo(broker);
+  await using producer = await connectTo(broker);
+  await using connection = await RawConnection.connect(broker);
+  const reader = await connection.stream();
+  const queue = producer.queue("events");
+  await queue.addMany(Array.from({ length: 30 }, () => ({ data: 1 })));
+  const [first, ...jobs] = await worker.queue("events").claim({ max: 30 });
+  await first!.complete();
+  const read = { type: "stream_read", ...SCOPE, stream: "events", shard: 0, from: 0 };
+  const stopped = shutdownMs(broker);
+  for (const [index, job] of jobs.entries()) {
+    await sleep(300);
+    await job.complete(undefined, { timeoutMs: 1000 });
+    await queue.add(2, { timeoutMs: 1000 });
+    assertEquals((await reader.ask({ ...read, request_id: index })).type, "stream_records");
+  }
+  await stopped;
+});
+
+onVirtualClock("a shard's backup that has begun keeps the broker up", async (broker) => {
+  await using felix = await connectTo(broker);
+  await felix.stream("events").publishBatch(Array(200).fill(new Uint8Array(50_000)));
+  await using connection = await RawConnection.connect(broker);
+  const token = await broker.mintToken(["rbac.policy.manage:cluster:*"]);
+  const { stream } = await connection.authenticated(undefined, token);
+  const shard = { kind: "stream", ...SCOPE, name: "events", shard: 0 };
+  await stream.ask({ type: "deno.backup_open", shard, held: [] });
+  const stopped = shutdownMs(broker);
+  for (let page = 0; page < 5; page++) {
+    await sleep(400);
+    await stream.send(json({ type: "deno.backup_read" }));
+    assert((await stream.frame()).payload.length > 50_000);
+  }
+  await stopped;
+});
+
+onVirtualClock("adds are served while a subscriber keeps the broker up", async (broker) => {
+  await using felix = await connectTo(broker);
+  await using connection = await RawConnection.connect(broker);
+  await connection.subscribe();
+  const queue = felix.queue("events");
+  for (let job = 0; job < 200; job++) await queue.add("x".repeat(100_000));
+  const stopped = shutdownMs(broker);
+  for (let job = 0; job < 10; job++) {
+    await sleep(500);
+    await queue.add(1, { timeoutMs: 1000 });
   }
   await stopped;
 });
