@@ -12,16 +12,17 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { shellBlocks } from "../support/clusters/shell_page.ts";
 
 const IDS = [1, 2, 3];
-/** A fake `scp -p FILE... 10.0.0.N:PATH` that copies into the local folder of machine N. */
-const SCP = `#!/bin/bash
-target="\${!#}"
-cp "\${@:1:$#-1}" "machines/\${target:7:1}/\${target#*:}"
+/** A fake `ssh 10.0.0.N sudo -u felix COMMAND...` that works on the local folder of machine N. */
+const SSH = `#!/bin/bash
+id="\${1:7}"
+shift 4
+exec "\${@/#\\/var\\/lib\\/felix/machines/$id/prod/node-$id}"
 `;
 
 /** Starts three machines, and leaves the first one with a certificate that has expired. */
 async function foundAndExpire(machines: Machines): Promise<void> {
   const { folder } = machines;
-  await Deno.writeTextFile(`${folder}/scp`, SCP, { mode: 0o755 });
+  await Deno.writeTextFile(`${folder}/ssh`, SSH, { mode: 0o755 });
   await machines.init(IDS);
   const read = (name: string): string => Deno.readTextFileSync(`${folder}/prod/admin/${name}`);
   const expired = await issueCertificate({ cert: read("ca.pem"), key: read("ca_key.pem") }, {

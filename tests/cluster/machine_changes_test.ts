@@ -80,7 +80,8 @@ Deno.test("running, dead and never-started machines are removed under load", asy
 Deno.test("a cluster that lost its majority is recovered from one surviving machine", async () => {
   await using machines = await Machines.create();
   const { shell } = machines;
-  const onFirst = (code: string): Promise<string> => shell.type(`cd machines/1\n${code}`);
+  const onFirst = (code: string): Promise<string> =>
+    shell.type(`cd machines/1\n${code.replaceAll("/var/lib/felix", "prod/node-1")}`);
   await found(machines);
   const [recover, grow, keep, replace] = await commandsOf("Recover from the loss of a majority");
   const [preview, confirmed] = recover!.split("\n");

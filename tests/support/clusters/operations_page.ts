@@ -12,11 +12,12 @@ import { shellBlocks } from "./shell_page.ts";
 /** Polling options with the deadline for one procedure. */
 export const LONG_WAIT = { everyMs: 300, deadlineMs: 120_000 };
 
-/** The shell blocks of one section of the page, with loopback addresses. */
+/** The shell blocks of one section of the page, with loopback addresses and the test's user. */
 export async function commandsOf(heading: string, path = "docs/operations.md"): Promise<string[]> {
   const page = await Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   const section = page.slice(2).split("\n## ").find((text) => text.startsWith(`${heading}\n`))!;
-  return shellBlocks(section.replaceAll("10.0.0.", "127.0.0.")).map(({ code }) => code);
+  const local = section.replaceAll("10.0.0.", "127.0.0.").replaceAll("sudo -u felix ", "");
+  return shellBlocks(local).map(({ code }) => code);
 }
 
 /** Starts three machines with the stream `orders`. */

@@ -55,6 +55,11 @@ export async function installFelix(folder: string, root = REPOSITORY_ROOT): Prom
   const other = `*) ${run("felix.ts")} ;;`;
   const script = ["#!/bin/sh", 'case "$1" in', ...servers, other, "esac", ""].join("\n");
   await Deno.writeTextFile(`${folder}/felix`, script, { mode: 0o755 });
+  // A page's commands must reach no other machine or user. A test that needs one writes a fake.
+  for (const name of ["ssh", "scp", "sudo"]) {
+    const refusal = `#!/bin/sh\necho "this test has no fake of ${name}" >&2\nexit 1\n`;
+    await Deno.writeTextFile(`${folder}/${name}`, refusal, { mode: 0o755 });
+  }
 }
 
 /** Kills the servers listed in `folder/pids`, and waits for the processes in `started`. */
