@@ -15,7 +15,7 @@ Deno.test("the everyday tasks work as typed", async () => {
   const page = await Deno.readTextFile(new URL("docs/tasks.md", REPOSITORY_ROOT));
   const blocks = shellBlocks(page).map(({ code }) =>
     code.replace("staging/", "standby/").replace(
-      /^felix (?!.*--context)/gm,
+      /^ *felix (?!.*--context)/gm,
       "$&--context prod/admin ",
     )
   );

@@ -1,6 +1,6 @@
-// A backup during which the clock of a queue's leader steps back (spec/backup.md §3.1).
+// What a backup's passes keep consistent where the clocks do not (spec/backup.md §3.1).
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../../tests/simulation/random.ts";
 import { SCOPE } from "./testing/model_cluster.ts";
 import { Scene } from "./testing/scene.ts";
@@ -44,3 +44,19 @@ for (const [sign, expected] of Object.entries(ALL_OR_NONE)) {
     assertEquals([...ends], expected);
   });
 }
+
+Deno.test("a Kafka group's offsets never lie beyond its stream's copy", async () => {
+  const scene = new Scene(new Random(1));
+  const { cluster } = scene;
+  const [sales] = cluster.create({ ...SCOPE, stream: "sales", shards: 1 }).logs;
+  const [groups] = cluster.create({ ...SCOPE, namespace: "__felix", stream: "g", shards: 1 }).logs;
+  // A consumer commits each record, at a coordinator whose clock is behind.
+  cluster.onRequest = () => {
+    const nowMicros = ++scene.nowMs * 1000;
+    cluster.append(sales!, nowMicros);
+    cluster.append(groups!, nowMicros - 30e6);
+  };
+  await scene.run("create DIR");
+  const [records, commits] = Object.values(scene.manifests()[0]!.shards).map(([log]) => log!.next);
+  assert(0 < commits! && commits! <= records!, `${commits} commits of ${records} records`);
+});
