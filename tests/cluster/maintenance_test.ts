@@ -38,6 +38,7 @@ for (const transport of ["quic", "tcp"] as const) {
       random,
       lateMs: 60_000,
       crossingMs: 250,
+      preparedAtOnce: 32,
     });
     await caller.learn(CALL_ROWS);
     for (const id of IDS) {

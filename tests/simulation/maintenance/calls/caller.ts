@@ -55,6 +55,8 @@ export interface Site {
   readonly lateMs: number;
   /** The longest that a request and a connection's close can be in flight together. */
   readonly crossingMs: number;
+  /** How many clients are prepared at once; by default all. Real servers share the test's cores. */
+  readonly preparedAtOnce?: number;
 }
 
 export class Caller {
@@ -81,13 +83,18 @@ export class Caller {
 
   async during(name: string, round: Round): Promise<void> {
     const { rows, burstsMs, aloneMs } = round;
-    const programs = await Promise.all([
-      ...burstsMs.map((atMs) => this.#program(rows, atMs, `in a burst ${when(atMs, name)}`)),
+    const waiting = [
+      ...burstsMs.map((atMs) => () => this.#program(rows, atMs, `in a burst ${when(atMs, name)}`)),
       ...rows.map((row) => {
         const atMs = this.#site.random.pick(aloneMs);
-        return this.#program([row], atMs, `alone ${when(atMs, name)}`);
+        return () => this.#program([row], atMs, `alone ${when(atMs, name)}`);
       }),
-    ]);
+    ];
+    const programs: (() => Promise<void>)[] = [];
+    while (waiting.length > 0) {
+      const batch = waiting.splice(0, this.#site.preparedAtOnce ?? Infinity);
+      programs.push(...await Promise.all(batch.map((prepare) => prepare())));
+    }
     await sleep(IDLE_MS);
     const operation = round.operation();
     await round.origin?.();
