@@ -150,6 +150,11 @@ Deno.test("Kafka group lag is computed across three servers and survives a resto
   assertEquals(lagsIn(before), [["a", 0], ["b", 4], ["c", 6], ["d", 9], ["e", 12], ["f", 15]]);
 
   await felix("backup create backups");
+  // Check that the Kafka groups' shards were backed up first; a manifest lists shards in the order
+  // in which they were copied.
+  const manifest = await machines.shell.type("cat $(grep -rl started_at backups)");
+  const copied = Object.keys(JSON.parse(manifest).content.shards);
+  assertEquals(copied.findLastIndex((id) => id.includes("kafka-groups")), 15);
 
   // After a broker dies, its groups reappear and the new leaders report the same end offsets.
   await machines.kill(3);

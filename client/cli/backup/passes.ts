@@ -183,8 +183,11 @@ function only(metadata: Metadata, isKept: (resource: Resource) => boolean): Meta
   return { ...metadata, streams, caches: metadata.caches.filter(isKept) };
 }
 
+/** The shards in the order of the first pass, which is also the manifest's. */
 function shardsOf(metadata: Metadata): Shard[] {
-  return resourcesOf(metadata).flatMap((resource) =>
+  const all = resourcesOf(metadata);
+  const ordered = [...all.filter(holdsKafkaGroups), ...all.filter((it) => !holdsKafkaGroups(it))];
+  return ordered.flatMap((resource) =>
     storedShards(resource).map((index) => {
       const label = `${labelOf(resource)}/${index}`;
       return { resource, index, id: shardId(resource, index), label };

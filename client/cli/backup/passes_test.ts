@@ -57,6 +57,8 @@ Deno.test("a Kafka group's offsets never lie beyond its stream's copy", async ()
     cluster.append(groups!, nowMicros - 30e6);
   };
   await scene.run("create DIR");
-  const [records, commits] = Object.values(scene.manifests()[0]!.shards).map(([log]) => log!.next);
-  assert(0 < commits! && commits! <= records!, `${commits} commits of ${records} records`);
+  const shards = Object.entries(scene.manifests()[0]!.shards);
+  const endOf = (name: string) => shards.find(([id]) => id.includes(name))![1][0]!.next;
+  const [commits, records] = [endOf("__felix"), endOf("sales")];
+  assert(0 < commits && commits <= records, `${commits} commits of ${records} records`);
 });
