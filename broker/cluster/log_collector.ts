@@ -18,6 +18,8 @@ import type { Ask } from "./metadata/follow_feed.ts";
 
 /** Time between two scans of the data directory. */
 const SCAN_MS = 600_000;
+/** Time until a second scan confirms that a log is unknown. */
+const CONFIRM_MS = 30_000;
 /** Initial backoff between checks that a shard's new replicas hold all its records. */
 const CHECK_MS = 2000;
 const MAX_CHECK_MS = 300_000;
@@ -55,7 +57,8 @@ export class LogCollector {
   #removing: { readonly label: string; readonly done: Promise<unknown> } | null = null;
   #nextScanMs = 0;
   #check = { atMs: 0, delayMs: CHECK_MS };
-  #unknownLogs = 0;
+  /** The directories that the last scan found unknown, and how many of them were reported. */
+  #unknown = { paths: new Set<string>(), reported: 0 };
 
   constructor(options: LogCollectorOptions) {
     this.#options = options;
@@ -82,8 +85,8 @@ export class LogCollector {
     if (this.#options.map.caches.next === null) return;
     try {
       if (nowMs >= this.#nextScanMs) {
-        await this.#scan();
-        this.#nextScanMs = nowMs + SCAN_MS;
+        const isConfirmed = this.#report(await this.#scan());
+        this.#nextScanMs = nowMs + (isConfirmed ? SCAN_MS : CONFIRM_MS);
       }
       const { atMs, delayMs } = this.#check;
       if (this.#left.size === 0 || nowMs < atMs) return;
@@ -100,8 +103,9 @@ export class LogCollector {
     this.#nextScanMs = 0;
   }
 
-  async #scan(): Promise<void> {
-    const { store, map, ask, log } = this.#options;
+  /** Returns the directories that belong to no stream or cache, existing or deleted. */
+  async #scan(): Promise<Set<string>> {
+    const { store, map, ask } = this.#options;
     const unknown = new Set(store.directories(true));
     const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
     /** Returns the stream's or cache's shards on disk, and marks their directories as known. */
@@ -125,16 +129,29 @@ export class LogCollector {
         for (const shard of deleted) await this.#remove(shard, true);
       }
     }
-    if (unknown.size > this.#unknownLogs) {
-      log.warn("the data directory holds logs that this control plane does not know", {
-        code: "unknown_logs",
-        count: unknown.size,
-        directories: [...unknown].slice(0, 5).join(", "),
-        hint: "is FELIX_CONTROLPLANE_URL another cluster's, or was its metadata restored? " +
-          "They are not served; delete them if they are no longer needed",
-      });
+    return unknown;
+  }
+
+  /**
+   * Warns about the directories that two scans in a row have found unknown, and returns whether
+   * that is all of `paths`. A control plane that has just started may still lack its newest streams.
+   */
+  #report(paths: Set<string>): boolean {
+    const unknown = paths.intersection(this.#unknown.paths);
+    if (unknown.size > this.#unknown.reported) {
+      this.#options.log.warn(
+        "the data directory holds logs that this control plane does not know",
+        {
+          code: "unknown_logs",
+          count: unknown.size,
+          directories: [...unknown].slice(0, 5).join(", "),
+          hint: "is FELIX_CONTROLPLANE_URL another cluster's, or was its metadata restored? " +
+            "They are not served; delete them if they are no longer needed",
+        },
+      );
     }
-    this.#unknownLogs = unknown.size;
+    this.#unknown = { paths, reported: unknown.size };
+    return unknown.size === paths.size;
   }
 
   async #collectLeft(): Promise<void> {

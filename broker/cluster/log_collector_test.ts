@@ -47,7 +47,7 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
     await collector.collect(nowMs += 1e6);
     return [[...store.directories()].length, store.replicas.setAsideLogs];
   };
-  return { after, warned, log, store, disk };
+  return { after, warned, log, store, disk, map, collector };
 }
 
 Deno.test("collector: a moved log is deleted once the new leader reports its offsets", async () => {
@@ -87,6 +87,18 @@ Deno.test("collector: an unassigned log is removed only if its stream was delete
   const foreign = await broker([], deletion(KEY.incarnation + 1));
   await foreign.after(null);
   assertEquals([await foreign.after(null), foreign.warned], [[2, 0], ["unknown_logs"]]);
+});
+
+Deno.test("collector: a log is reported only if it is still unknown 30 seconds later", async () => {
+  for (const catchesUp of [true, false]) {
+    const { warned, map, collector } = await broker([]);
+    await collector.collect(0);
+    assertEquals(warned, []);
+    if (catchesUp) map.streams.applySnapshot({ items: [QUORUM_STREAM], next_seq: 1 });
+    await collector.collect(30_000);
+    await collector.collect(1e6);
+    assertEquals(warned, catchesUp ? [] : ["unknown_logs"]);
+  }
 });
 
 Deno.test("collector: a removal that failed after the last segment is finished", async () => {
