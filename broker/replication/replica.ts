@@ -484,7 +484,7 @@ export class Replica {
     if (!this.#mayOpen) return;
     const before = this.#state;
     const { generation } = this.set;
-    const logs = new ShardLogs(this.#setup, this.shard);
+    const logs = new ShardLogs(this.#setup, this.shard, () => this.set);
     try {
       if (this.#damage !== null) await logs.setAside(this.#damage.name);
       await logs.openAll(this.#assigned.reported?.[this.#setup.self] ?? 0, this.#hasPeers);

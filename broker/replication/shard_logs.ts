@@ -3,10 +3,12 @@
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogKind, SegmentLog } from "@felix/storage";
+import { floorIn } from "../core/mod.ts";
 import { ReplicaLog } from "./replica_log.ts";
 import type { GroupLogName, ShardLogName } from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
+import type { ReplicaSet } from "./rules/check_sender.ts";
 
 /** The logs of a shard. The first is its main log, whose vote for a leader binds the others too. */
 export const LOGS_OF: Readonly<Record<ReplicatedShard["kind"], readonly ShardLogName[]>> = {
@@ -39,14 +41,18 @@ export class ShardLogs {
   isUnverified = false;
   readonly #setup: ReplicaSetup;
   readonly #shard: ReplicatedShard;
+  readonly #set: () => ReplicaSet;
   readonly #open = new Map<ShardLogName, ReplicaLog>();
   #openFault: LogFault | null = null;
   #isClosed = false;
+  /** Whether a rebuild has discarded a journal that had a checkpoint of jobs. */
+  #hasLostCheckpoint = false;
 
-  /** Creates the object without opening any log. */
-  constructor(setup: ReplicaSetup, shard: ReplicatedShard) {
+  /** Creates the object without opening any log. `set` returns the newest replica set. */
+  constructor(setup: ReplicaSetup, shard: ReplicatedShard, set: () => ReplicaSet) {
     this.#setup = setup;
     this.#shard = shard;
+    this.#set = set;
   }
 
   /** The stream's or cache's own log; only after `openAll`. */
@@ -106,6 +112,7 @@ export class ShardLogs {
       if (this.#isClosed) throw new StorageError("closed", `${directory}: the replica is closed`);
       const retention = name === "stream" ? retentionOf(this.#shard) : {};
       const log = await store.openLog(KIND_OF[name], this.#shard, retention);
+      if (name === "stream") log.awaitsJournal = () => this.#awaitsJournal;
       if (hasPeers) store.replicas.checkBase(directory, log.base);
       const { accepted, history, isLost } = log.generations;
       if (isLost || (accepted > 0 && history.length === 0 && log.tail > log.base)) {
@@ -115,7 +122,7 @@ export class ShardLogs {
         }
       }
       await store.replicas.register(directory, log);
-      if (!this.#open.has(name)) this.#open.set(name, new ReplicaLog(log, name !== "stream"));
+      if (!this.#open.has(name)) this.#open.set(name, this.#replicaOf(name, log));
       return this.#open.get(name)!;
     } catch (error) {
       if (error instanceof StorageError && error.code === "corruption") {
@@ -158,6 +165,22 @@ export class ShardLogs {
         if (!(error instanceof StorageError)) throw error;
       });
     }
+  }
+
+  get #awaitsJournal(): boolean {
+    const { self } = this.#setup;
+    const { leader, learners } = this.#set();
+    if (leader === self) return false;
+    return learners.includes(self) || this.isUnverified || this.#hasLostCheckpoint;
+  }
+
+  #replicaOf(name: ShardLogName, log: SegmentLog): ReplicaLog {
+    const replica = new ReplicaLog(log, name !== "stream");
+    if (name !== "group_cursors") return replica;
+    replica.beforeReset = async () => {
+      this.#hasLostCheckpoint ||= await floorIn(log) !== null;
+    };
+    return replica;
   }
 
   async #distrust(name: ShardLogName, reason: string): Promise<void> {

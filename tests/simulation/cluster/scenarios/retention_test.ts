@@ -4,7 +4,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
-import type { Scenarios } from "../scenario.ts";
+import type { Scenario, Scenarios } from "../scenario.ts";
+import type { SimulatedBroker } from "../broker.ts";
 import { create, moveTo } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
@@ -16,7 +17,56 @@ function holdersOf({ brokers }: SimulatedCluster, text: string): string[] {
   ).map(({ id }) => id);
 }
 
+/**
+ * A backlog of published jobs, which have no stamp, becomes overdue. Then a broker catches up over
+ * a slow link, and leads. `choose` names it while the journal is still short.
+ */
+function catchingUp(
+  brokers: number,
+  choose: (cluster: SimulatedCluster) => Promise<SimulatedBroker>,
+): Scenario {
+  return {
+    profile: { segmentBytes, brokers, replicas: 3 },
+    pausesMs: 900_000,
+    async run(cluster) {
+      await create(cluster, "stream", "mail", { retention: { max_age_seconds: 80 } });
+      await using client = await cluster.connect();
+      const mail = client.queue("mail");
+      const audit = client.queue("mail", { group: "audit" });
+      await mail.configure({ keep: true });
+      await audit.configure({ keep: true, resultTtlMs: 3_600_000 });
+      for (let count = 0; count < 150; count++) await client.stream("mail").publish("0");
+      await sleep(20_000);
+      const next = await choose(cluster);
+      // The results lengthen the journal, and compaction removes its first checkpoints.
+      for (let count = 0; count < 150; count++) {
+        const [job] = await audit.claim();
+        await job!.complete("r".repeat(60_000));
+      }
+      await sleep(100_000);
+      cluster.moveAway(next, { roundTripMs: 40, bytesPerSecond: 50_000 });
+      if (!next.isReady) next.start();
+      await sleep(60_000);
+      await cluster.beginMove("mail", next);
+      const leads = async () => await cluster.leaderOf("mail") === next;
+      await poll(leads, { what: "the move", deadlineMs: 600_000, everyMs: 500 });
+      assertEquals((await mail.claim({ max: 1000 })).length, 150);
+    },
+  };
+}
+
 export const SCENARIOS: Scenarios = {
+  "a new replica keeps overdue jobs while its journal arrives": catchingUp(4, async (cluster) => {
+    const { leader, replicas } = await cluster.assignment("mail");
+    return cluster.brokers.find(({ id }) => id !== leader && !replicas.includes(id))!;
+  }),
+
+  "a follower keeps overdue jobs while its journal is rebuilt": catchingUp(3, async (cluster) => {
+    const follower = cluster.broker((await cluster.assignment("mail")).replicas[0]!);
+    await follower.stop();
+    return follower;
+  }),
+
   "retention by age continues on brokers that restart often": {
     profile: { segmentBytes },
     async run(cluster) {
