@@ -20,6 +20,7 @@ const anyScene = fc.record({
   }, { requiredKeys: [] }),
   hiddenBelow: fc.oneof(fc.constant(0), fc.nat(20)),
   isErasureDue: fc.boolean(),
+  isShortOfSpace: fc.constant(false),
   oversizeBelow: fc.oneof(fc.constant(0), fc.nat(20)),
   /** The times of earlier passes, whose clock may have been ahead. */
   earlierMicros: fc.array(fc.nat(200), { maxLength: 3 }),

@@ -16,10 +16,10 @@ function nameOf(micros: number): string {
   return `record of ${micros};`;
 }
 
-async function open(disk = new SimulatedDisk(), settings: Partial<LogSettings> = {}) {
+async function open(disk = new SimulatedDisk(), settings: Partial<LogSettings> = {}, more = {}) {
   let nowMicros = 700;
   const options = { disk, root: "/data", settings, nowMicros: () => nowMicros, owner: null };
-  const store = await LogStore.open(options);
+  const store = await LogStore.open({ ...options, ...more });
   const log = await store.openLog("streams", KEY);
   return {
     disk,
@@ -66,6 +66,18 @@ Deno.test("records that are overdue when they arrive do not wait for the roll by
   await retainAt(5000);
   await append([100, 4900]);
   assertEquals(await retainAt(5000), [4900]);
+});
+
+Deno.test("overdue records wait if their copy could stop another worker's writes", async () => {
+  // With less than the reserve free, writes are refused already.
+  const cases = [[120_000, [250, 700]], [110_000, TIMES], [90_000, [250, 700]]] as const;
+  for (const [freeBytes, left] of cases) {
+    const disk = Object.assign(new SimulatedDisk(), { space: () => ({ bytes: 1e6, freeBytes }) });
+    const { append, retainAt } = await open(disk, {}, { reserve: { bytes: 100_000, writers: 1 } });
+    await append(TIMES);
+    assertEquals(await retainAt(1001), left);
+    assertEquals(await retainAt(1501), []);
+  }
 });
 
 Deno.test("after a restart, the active segment is rolled by its first record's time", async () => {
