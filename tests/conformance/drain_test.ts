@@ -261,13 +261,39 @@ onVirtualClock("retries on new streams do not prolong a shutdown", async (broker
   assert(tookMs < 2000, `${tookMs} ms`);
 });
 
-onVirtualClock("retries on an open stream do not prolong a shutdown", async (broker) => {
+onVirtualClock("publishes that a slow link still delivers are all answered", async (broker) => {
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  const stopped = shutdownMs(broker);
+  for (let requestId = 1; requestId <= 50; requestId++) {
+    await sleep(100);
+    await stream.send(publish({ payloads: ["x"], requestId }));
+    assertEquals(readAck((await stream.next("a refusal"))!).requestId, requestId);
+  }
+  assert(await stopped < 7000);
+});
+
+onVirtualClock("the requests after one that arrives slowly are answered", async (broker) => {
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  const stopped = shutdownMs(broker);
+  for (const requestId of [1, 2]) {
+    for (const byte of publish({ payloads: ["x"], requestId })) {
+      await stream.send(Uint8Array.of(byte));
+      await sleep(50);
+    }
+    assertEquals(readAck((await stream.next("a refusal"))!).requestId, requestId);
+  }
+  await stopped;
+});
+
+onVirtualClock("retries on an open stream get half of a shutdown's time", async (broker) => {
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();
   let requestId = 1;
   const retry = () => stream.send(publish({ payloads: ["x"], requestId: requestId++ }));
   const tookMs = await shutdownBeside(broker, retry);
-  assert(tookMs < 2000, `${tookMs} ms`);
+  assert(tookMs > 12_500 && tookMs < 15_000, `${tookMs} ms`);
 });
 
 for (const [name, offer] of [["ask for no ack", FULL_OFFER], ["read no code", NO_OFFER]] as const) {

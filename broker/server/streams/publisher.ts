@@ -116,8 +116,6 @@ export class Publisher {
    * schedules its own flush.
    */
   inTurn = false;
-  /** Whether the stream has carried a publish that asks for no ack, which no shutdown refuses. */
-  hasTakenUnacked = false;
 
   /** `outbox` is `null` on a unidirectional stream, which has no responses. */
   constructor(
@@ -413,7 +411,6 @@ export class Publisher {
   #send(request: PublishRequest, now: number): void {
     const { acked, shard, condition: stamp } = request;
     if (acked) this.#expect(request);
-    else this.hasTakenUnacked = true;
     this.#pendingBytes += this.#mayWait(request);
     this.#lastShard = shard;
     if ((!shard.served || this.#forwards !== null) && this.#forward(request)) return;
