@@ -116,6 +116,26 @@ test("a list does not wait for a stream in memory, which has no groups", async (
   assertEquals([await client.stream("orders").groups(), broker.of("extension").length], [[], 1]);
 });
 
+test("a list does not wait for a leader that names no shards to this token", async () => {
+  using warnings = captureWarnings(/groups\(\) leaves out shards/);
+  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
+  await using withGroup = await ScriptedBroker.start(servedFrom(1));
+  await using without = await ScriptedBroker.start(on("extension", (stream, { request_id }) => {
+    const body = { groups: [] };
+    stream.send({ type: "extension", name: GROUP_LIST, request_id: request_id!, body });
+  }));
+  const owners = [withGroup, without, without].map(({ address: addr }, shard) => {
+    return { shard, node_id: addr, addr, generation: 1n };
+  });
+  const reporting = on("shard_owners", (stream, { request_id }) => {
+    stream.send({ type: "shard_owners_view", owners, request_id });
+  });
+  await using entry = await ScriptedBroker.start(reporting, { features });
+  await using client = await connectTo(entry);
+  assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
+  assertEquals([without.of("extension").length, warnings.texts], [1, []]);
+});
+
 test("a list looks for the leader again when the one that it asked has gone", async () => {
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   await using old = await ScriptedBroker.start();

@@ -54,7 +54,7 @@ export function findQueues(
       const leftMs = guard.deadlineMs - guard.startedMs - guard.elapsedMs;
       endMs ??= guard.elapsedMs + Math.min(AGREE_MS, leftMs / 3);
       if (guard.elapsedMs + ASK_AGAIN_MS > endMs) {
-        core.hooks.warn("queues() may leave out a queue whose shard is moving; call it again");
+        core.hooks.warn("queues() may leave out a queue that is new or moving; call it again");
         break;
       }
       await guard.delay(ASK_AGAIN_MS);
