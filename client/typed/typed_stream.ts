@@ -3,7 +3,7 @@
 
 import type { BatchGroupHandle } from "../groups/group_types.ts";
 import { DECODE } from "../groups/worker/entity_runs.ts";
-import type { ClaimHandler, ConsumeOptions } from "../groups/worker/worker_types.ts";
+import type { ClaimHandler } from "../groups/worker/worker_types.ts";
 import { checkHandler } from "../groups/worker/worker_options.ts";
 import { refuse } from "../internal/arguments.ts";
 import type { Batcher } from "../publish/batcher.ts";
@@ -202,14 +202,13 @@ function typedGroup<Data>(group: BatchGroupHandle, decode: Decode<Data>): types.
       readDeadLetters: (options) => mapped(group.readDeadLetters(options), decode),
       consume(handler, options) {
         checkHandler(handler, "group.consume");
-        const untyped = options as ConsumeOptions | undefined;
         if (options?.orderBy === undefined) {
           return group.consume(
             async (claim, context) => handler(await decode(claim), context),
-            untyped,
+            options,
           );
         }
-        const decoding = { ...untyped, [DECODE]: decode };
+        const decoding = { ...options, [DECODE]: decode };
         return group.consume(handler as ClaimHandler, decoding);
       },
       consumeBatch(handler, options) {

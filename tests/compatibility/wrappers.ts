@@ -100,3 +100,8 @@ export function narrowed(client: felix.FelixClient): felix.IterableCacheHandle[]
   const open = <Handle>(source: (name: string) => Handle): Handle => source("users");
   return [caches.cache("a"), client.cache.call(client, "b"), open(client.cache.bind(client))];
 }
+
+export function typedOver(plain: felix.GroupHandle): felix.TypedGroup<number>["consume"] {
+  return (handler, options) =>
+    plain.consume((claim, context) => handler(Object.assign(claim, { data: 1 }), context), options);
+}
