@@ -2,6 +2,7 @@
 // (spec/client.md §15).
 
 import type { FelixClient } from "@felix/client";
+import { bullmqBackend } from "@felix/client/bullmq";
 import { ClosedError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
@@ -146,3 +147,15 @@ testInMemory(
     assertEquals([info?.state, info?.attempts], ["waiting", 0]);
   },
 );
+
+testInMemory("a closing client sends the BullMQ adds that wait for their turn", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const client = await connectTo(broker);
+  // deno-lint-ignore no-explicit-any -- BullMQ's interface is not part of the client's types
+  const backend: any = bullmqBackend(client)("events", {});
+  await backend.waitUntilReady();
+  const job = { name: "mail", data: "{}", opts: {}, timestamp: Date.now() };
+  const adds = Promise.allSettled(Array.from({ length: 3000 }, () => backend.addJob(job)));
+  await client.close();
+  assertEquals((await adds).filter(({ status }) => status === "fulfilled").length, 3000);
+});
