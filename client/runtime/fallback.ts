@@ -19,9 +19,9 @@ const TCP_ONLY_MS = 60_000;
 const TCP_ONLY_AFTER_FAILURE_MS = 2000;
 
 /** Tries TCP first, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */
-export function tcpFirst(tcp: Dialer, quic: Dialer): Dialer {
+export function tcpFirst(tcp: Dialer, quic: Dialer, aloneMs = TCP_ALONE_MS): Dialer {
   // Fall back to QUIC after any TCP failure, because the TCP port may belong to another program.
-  return { connect: (options) => race(options, tcp, quic, TCP_ALONE_MS, () => false) };
+  return { connect: (options) => race(options, tcp, quic, aloneMs, () => false) };
 }
 
 /** Tries QUIC, then TCP if QUIC gets no answer. That address then uses only TCP for a while. */
