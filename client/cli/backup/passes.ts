@@ -68,12 +68,12 @@ export class Passes {
   }
 
   /** Extends the shards until none is ahead of the others, or the passes are used up. */
-  async settle(): Promise<void> {
+  async settle(lanes: number): Promise<void> {
     for (let pass = 0; pass < MAX_FURTHER_PASSES && this.#ahead.size > 0; pass++) {
       const earlyMs = this.#momentMicros / 1000 + 1 - this.#clock.nowMs();
       if (pass > 0 && earlyMs > 0) await this.#clock.sleep(Math.min(earlyMs, MAX_WAIT_MS));
       try {
-        await this.#further();
+        await this.#further(lanes);
       } catch (error) {
         if (!(error instanceof FelixError)) throw error;
         this.#progress.note(`the shards cannot be brought to one moment: ${error.message}`);
@@ -101,7 +101,7 @@ export class Passes {
     return skewed.size === 0 ? contents : { ...contents, skewed: [...skewed].sort() };
   }
 
-  async #further(): Promise<void> {
+  async #further(lanes: number): Promise<void> {
     // If the moment is still to come, as after a clock stepped back, shards that are read later get
     // later records. Only a pass that adds nothing then shows that none is ahead.
     const hasPassed = this.#momentMicros < this.#clock.nowMs() * 1000;
@@ -112,7 +112,7 @@ export class Passes {
     this.#hasDeletion = false;
     this.#ahead.clear();
     this.#behind.clear();
-    await this.#pass(this.#movable(), LANES, async (shard) => {
+    await this.#pass(this.#movable(), lanes, async (shard) => {
       const result = await this.#copy(shard, untilMicros);
       if (result instanceof FelixError) this.#behind.add(shard.id);
       else if (result !== null) this.#advance(shard, result, settledMicros);
@@ -121,12 +121,18 @@ export class Passes {
 
   /** Takes over the streams and caches that were created or deleted meanwhile. */
   #adopt(metadata: Metadata): void {
-    const known = new Set(resourcesOf(this.#metadata).map((each) => shardId(each, 0)));
+    const resources = resourcesOf(this.#metadata);
+    const known = new Map(resources.map((each) => [shardId(each, 0), labelOf(each)]));
     this.#metadata = only(metadata, (each) => {
       return !each.restoring && (known.has(shardId(each, 0)) || !holdsKafkaGroups(each));
     });
     for (const each of resourcesOf(this.#metadata)) known.delete(shardId(each, 0));
-    this.#hasDeletion ||= known.size > 0;
+    for (const label of known.values()) this.#noteDeletion(label);
+  }
+
+  #noteDeletion(label: string): void {
+    this.#hasDeletion = true;
+    this.#progress.note(`${label} was deleted meanwhile, and is left out`);
   }
 
   /** The shards that further passes extend. */
@@ -146,8 +152,9 @@ export class Passes {
   async #copy(shard: Shard, untilMicros: number): Promise<Copy | FelixError | null> {
     const result = await this.#copier.copy(shard.resource, shard.index, untilMicros);
     if (result === "deleted") {
+      const isListed = resourcesOf(this.#metadata).includes(shard.resource);
+      if (isListed) this.#noteDeletion(labelOf(shard.resource));
       this.#metadata = only(this.#metadata, (each) => each !== shard.resource);
-      this.#hasDeletion = true;
       this.#ahead.add(shard.label);
       return null;
     }

@@ -62,3 +62,44 @@ Deno.test("a Kafka group's offsets never lie beyond its stream's copy", async ()
   const [commits, records] = [endOf("__felix"), endOf("sales")];
   assert(0 < commits && commits <= records, `${commits} commits of ${records} records`);
 });
+
+Deno.test("a throttled backup copies one shard at a time in every pass", async () => {
+  for (const [flags, isConcurrent] of [["", true], [" --mib-per-second 100", false]] as const) {
+    const scene = new Scene(new Random(1));
+    const { cluster } = scene;
+    const { logs } = cluster.create({ ...SCOPE, stream: "sales", shards: 4 });
+    for (const log of logs) cluster.append(log, scene.nowMs++ * 1000);
+    const siteOf = cluster.site.bind(cluster);
+    let running = 0;
+    let most = 0;
+    cluster.site = (process) => {
+      const site = siteOf(process);
+      const { transfer } = site;
+      site.transfer = (plan) => {
+        most = Math.max(most, ++running);
+        return transfer(plan).finally(() => running--);
+      };
+      return site;
+    };
+    await scene.run(`create DIR${flags}`);
+    assertEquals(most > 1, isConcurrent);
+  }
+});
+
+Deno.test("a backup says once that it leaves out a stream that was deleted meanwhile", async () => {
+  const notes = new Set<number>();
+  for (let deleteAt = 2; deleteAt < 20; deleteAt++) {
+    const scene = new Scene(new Random(1));
+    const { cluster } = scene;
+    for (const stream of ["gone", "kept"]) {
+      const { logs } = cluster.create({ ...SCOPE, stream, shards: 2 });
+      for (const log of logs) cluster.append(log, scene.nowMs++ * 1000);
+    }
+    let requests = 0;
+    cluster.onRequest = () => void (++requests === deleteAt && cluster.streams.delete("gone"));
+    const count = (await scene.run("create DIR")).split("gone was deleted meanwhile").length - 1;
+    assertEquals(count, 2 - scene.manifests()[0]!.metadata.streams.length, `at ${deleteAt}`);
+    notes.add(count);
+  }
+  assert(notes.has(1));
+});

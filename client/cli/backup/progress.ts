@@ -34,6 +34,10 @@ export class Progress {
     if (this.#bytesPerMs === 0) usageError("--mib-per-second is 1 or more");
   }
 
+  get isThrottled(): boolean {
+    return this.#bytesPerMs < Infinity;
+  }
+
   /** Bytes and elapsed time, such as `1.5 GiB in 12s`. */
   get summary(): string {
     return `${size(this.bytes)} in ${duration(performance.now() - this.#startedMs)}`;
