@@ -11,7 +11,7 @@ import {
 } from "@felix/service";
 import { requireFileLocks } from "@felix/service/internal";
 import { lookup } from "node:dns/promises";
-import { existsSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { isIP } from "node:net";
 import { join, resolve } from "@std/path";
 import { machineMemoryBytes } from "../memory/budgets.ts";
@@ -125,6 +125,16 @@ function checkBind(hostname: string, port: number, adviceIfTaken: string): void 
   }
 }
 
+/** Whether root has filled the data directory. A later start by root leaves only deeper files. */
+function wasCreatedByRoot(directory: string): boolean {
+  try {
+    return readdirSync(directory)
+      .some((name) => name !== "lost+found" && lstatSync(join(directory, name)).uid === 0);
+  } catch {
+    return false;
+  }
+}
+
 async function main(args: readonly string[]): Promise<number> {
   if (args.includes("--help") || args.includes("-h")) {
     lineWriter(Deno.stdout)(USAGE);
@@ -138,8 +148,10 @@ async function main(args: readonly string[]): Promise<number> {
     if (args.includes("--print-config")) return await printBrokerConfig(machine, env);
     checkBind(machine.bind, machine.cluster.ports.api, "is this server running already?");
     checkWorkers(machine);
-    const code = await supervise(machine, env, print);
     const { directory, dataDirectory } = machine;
+    const usuallyRunsAsRoot = wasCreatedByRoot(dataDirectory);
+    const code = await supervise(machine, env, print);
+    if (usuallyRunsAsRoot && code === EXIT.clean) return code;
     const { ownerWarning } = await import("@felix/storage/inspect");
     err(ownerWarning(directory) || ownerWarning(dataDirectory));
     return code;

@@ -30,7 +30,8 @@ export function ownerWarning(directory: string): string {
     const path = uid === 0 ? null : foreignPath(directory, uid);
     if (path === null) return "";
     const chown = `chown -R ${uid}:${gid} ${quoted(resolve(directory))}`;
-    const text = `${path} has another owner than its directory; before the server starts: ${chown}`;
+    const advice = `unless the server runs as root, do this before it starts: ${chown}`;
+    const text = `${path} has another owner than its directory; ${advice}`;
     return `warning: ${visible(text)}\n`;
   } catch {
     // The directory is missing or unreadable, which the command reports itself.

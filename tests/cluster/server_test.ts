@@ -78,3 +78,21 @@ Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once
   await machines.expectRecords(["alone"]);
   assertEquals(await machines.stop(1), 0);
 });
+
+Deno.test({
+  name: "a server that always runs as root warns only once about its files' owner",
+  // Only root can give a file away.
+  ignore: Deno.uid() !== 0,
+  async fn() {
+    await using machines = await Machines.create();
+    await machines.init([1]);
+    await machines.install(1);
+    await machines.shell.type("chown -R 1234:99 machines/1/prod/node-1");
+    for (const warnings of [1, 0]) {
+      machines.start(1);
+      await machines.status();
+      await machines.stop(1);
+      assertEquals(machines.log(1).split("has another owner").length - 1, warnings);
+    }
+  },
+});

@@ -223,6 +223,10 @@ async function guessedTime({ felix }: Setting): Promise<void> {
   assertMatch(await warning(felix, "stream read warned --since Jan/4"), /is read as 2001-01-0/);
   await printed(felix, "stream read warned --since 2027-01-04T09:00");
   await printed(felix, "stream read warned --since 2027-01-04");
+  const zoned = ["Mon, 04 Jan 2027 10:00:00 +0000", "Mon Jan  4 10:00:00 UTC 2027"];
+  for (const since of [...zoned, new Date().toUTCString()]) {
+    await printed(felix, `stream read warned --since ${since.replaceAll(" ", "\t")}`);
+  }
 }
 
 async function foreignLines({ felix }: Setting): Promise<void> {
@@ -243,15 +247,22 @@ async function otherShards({ client, felix }: Setting): Promise<void> {
   const lines = await printed(felix, "stream read three --json");
   assertStringIncludes(await warning(felix, "pub four --records", lines), "no shard above 2");
   const routed = '{"shard":1,"payload":"published with a routing key"}';
-  assertStringIncludes(await warning(felix, "pub four --records", routed), "no shard above 1");
+  const both = `{"shard":0,"payload":"a"}\n${routed}`;
+  assertStringIncludes(await warning(felix, "pub four --records", both), "no shard above 1");
+  await printed(felix, "pub four --records", routed);
   await printed(felix, "pub three --records", lines);
   await printed(felix, "pub three --records", lines.split("\n")[0]);
 }
 
-async function mistypedGroup({ felix }: Setting): Promise<void> {
+async function mistypedGroup({ client, felix }: Setting): Promise<void> {
   const seek = "group seek warned biling earliest --yes";
   assertStringIncludes(await warning(felix, seek), "felix group delete warned biling");
   await printed(felix, seek);
+  await printed(felix, "group create three begun --shard 0");
+  await printed(felix, "group seek three begun latest --shard 1");
+  await client.stream("warned").publish("stuck");
+  await client.group("warned", "busy").poll();
+  await printed(felix, "group seek warned busy latest");
 }
 
 Deno.test("commands on records", async (test) => {
