@@ -134,7 +134,7 @@ export class LogCollector {
 
   /**
    * Warns about the directories that two scans in a row have found unknown, and returns whether
-   * that is all of `paths`. A control plane that has just started may still lack its newest streams.
+   * that is all of `paths`. A control plane that has just started may lack its newest streams.
    */
   #report(paths: Set<string>): boolean {
     const unknown = paths.intersection(this.#unknown.paths);

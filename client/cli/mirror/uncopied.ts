@@ -66,7 +66,7 @@ async function endOfCopies(
   return { next: origin.offset + 1, logId: origin.logId };
 }
 
-/** Whether `source` has a record for the target's `shard` after `from`; in another log, anywhere. */
+/** Whether `source` has a record for `shard` after `from`, or anywhere if it is another log. */
 async function hasUncopied(
   source: ShardLog,
   from: Place,
