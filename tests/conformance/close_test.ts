@@ -148,14 +148,24 @@ testInMemory(
   },
 );
 
-testInMemory("a closing client sends the BullMQ adds that wait for their turn", async () => {
-  await using broker = await DevBroker.start({ durable: true });
-  const client = await connectTo(broker);
-  // deno-lint-ignore no-explicit-any -- BullMQ's interface is not part of the client's types
-  const backend: any = bullmqBackend(client)("events", {});
-  await backend.waitUntilReady();
-  const job = { name: "mail", data: "{}", opts: {}, timestamp: Date.now() };
-  const adds = Promise.allSettled(Array.from({ length: 3000 }, () => backend.addJob(job)));
-  await client.close();
-  assertEquals((await adds).filter(({ status }) => status === "fulfilled").length, 3000);
-});
+const JOB = { name: "mail", data: "{}", opts: {}, timestamp: 1 };
+// deno-lint-ignore no-explicit-any -- BullMQ's interface is not part of the client's types
+const BULLMQ_ADDS: Record<string, (open: any, id: string) => Promise<unknown>> = {
+  "adds": (open) => open("events").addJob(JOB),
+  "adds with ids": (open, id) => open("events").addJob(JOB, id),
+  "flows": (open, jobId) => open("").addFlow([{ jobData: JOB, jobId, queueName: "events" }]),
+};
+
+for (const [name, add] of Object.entries(BULLMQ_ADDS)) {
+  testInMemory(`a closing client sends the BullMQ ${name} that wait for their turn`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    const client = await connectTo(broker);
+    const factory = bullmqBackend(client);
+    const backends = new Map(["events", ""].map((queue) => [queue, factory(queue, {})]));
+    const open = (queue: string) => backends.get(queue);
+    await add(open, "first");
+    const adds = Promise.allSettled(Array.from({ length: 1500 }, (_, at) => add(open, `j${at}`)));
+    await client.close();
+    assertEquals((await adds).filter(({ status }) => status === "fulfilled").length, 1500);
+  });
+}

@@ -3,11 +3,14 @@
 
 import type { FelixClient } from "../../client_types.ts";
 import { ClosedError } from "../../errors/classes.ts";
+import type { BeforeClose } from "../../stream/stream_handle.ts";
 
 type Given = Pick<FelixClient, "queue">;
 type Own = Pick<FelixClient, "queue" | "close">;
 
 export class ClientSource {
+  /** What the client waits for when it closes; set once one of its queues is open. */
+  beforeClose: Set<BeforeClose> | undefined;
   readonly #source: Promise<Given> | (() => Promise<Own>);
   readonly #isUsed: () => boolean;
   #own: Promise<Own> | undefined;

@@ -407,7 +407,6 @@ test("`isOnce` fails if a promoted mirror lacks records of the source", async (w
   assertEquals([await world.copy("b"), world.to.texts], ["mirror_promoted", ["a"]]);
   assertEquals(await world.run(), "ok", "a permanent relay just ends");
   world.source.create("orders");
-  assertEquals(await world.copy(), "ok", "the new source has nothing to lack");
   assertEquals(await world.copy("other"), "mirror_promoted");
 });
 

@@ -66,17 +66,17 @@ async function endOfCopies(
   return { next: origin.offset + 1, logId: origin.logId };
 }
 
-/** Whether `source` has a record for `shard` after `from`, or anywhere if it is another log. */
+/** Whether `source` has a record for the target's `shard` after `from`, or is another log. */
 async function hasUncopied(
   source: ShardLog,
   from: Place,
   definition: Definition,
   shard: number,
 ): Promise<boolean> {
-  const start = await leadsTo(source, from) ? from.next : 0;
+  if (!await leadsTo(source, from)) return true;
   const { next: end, logId } = await source.tail();
   const subjects = definition.subjects.length > 0 ? definition.subjects : undefined;
-  let next = Math.max(start, await source.oldest());
+  let next = Math.max(from.next, await source.oldest());
   while (next < end) {
     const page = await source.read({ next, logId }, { ...PAGE, end, subjects });
     const copies = copiesOf(page, { definition, shard, offset: 0, hasAppendTime: false });
