@@ -98,7 +98,7 @@ export interface ListGroupsOptions extends CallOptions {
   /**
    * Waits until every shard has a leader that serves its groups, which needs a durable stream. By
    * default, the list waits three seconds for such a shard, or half of a short `timeoutMs`, and
-   * then omits it with a warning.
+   * then omits it with a warning. A token for single groups may miss it without either.
    */
   readonly allShards?: boolean;
 }

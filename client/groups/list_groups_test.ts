@@ -127,13 +127,17 @@ test("a list does not wait for a leader that names no shards to this token", asy
   const owners = [withGroup, without, without].map(({ address: addr }, shard) => {
     return { shard, node_id: addr, addr, generation: 1n };
   });
-  const reporting = on("shard_owners", (stream, { request_id }) => {
-    stream.send({ type: "shard_owners_view", owners, request_id });
+  const reporting = on(["shard_owners", "stream_shards"], (stream, { type, request_id }) => {
+    if (type === "shard_owners") stream.send({ type: "shard_owners_view", owners, request_id });
+    else stream.send({ type: "stream_shards_view", shards: 3, request_id });
   });
   await using entry = await ScriptedBroker.start(reporting, { features });
   await using client = await connectTo(entry);
   assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
   assertEquals([without.of("extension").length, warnings.texts], [1, []]);
+  // That leader may also be in a move.
+  const all = () => client.stream("orders").groups({ allShards: true, timeoutMs: 1000 });
+  await assertRejects(all, Error, "only 1 of the 3 shards");
 });
 
 test("a list looks for the leader again when the one that it asked has gone", async () => {
