@@ -418,6 +418,9 @@ test("`isOnce` only warns of such records once the mirror is in use", async (wor
   assert(!world.log.includes("lacks records"));
   assertEquals(await world.copy("b"), "ok");
   assertMatch(world.log, /warning: orders was promoted, and lacks records/);
+  world.source.create("orders");
+  assertEquals(await world.copy(), "ok");
+  assertMatch(world.log, /cannot be compared with its source, which was recreated/);
 });
 
 test("`isOnce` fails if a promotion ends its copy early", async (world) => {

@@ -37,16 +37,21 @@ export async function checkAllCopied(
   log: (line: string) => void,
 ): Promise<void> {
   let isInUse = false;
+  let isAnotherLog = false;
   const lacking = await Promise.all(shards.map(async (saved, shard) => {
     const copy = target.shard(shard);
     const end = await translate(copy, Infinity);
     if (typeof await recordAt(copy, { next: end, logId: "" }) !== "string") isInUse = true;
     const from = await endOfCopies(copy, end, saved);
     const original = source.shard(shard % definition.sourceShards);
-    return await hasUncopied(original, from, definition, shard);
+    if (await leadsTo(original, from)) return await hasUncopied(original, from, definition, shard);
+    isAnotherLog = true;
+    return true;
   }));
   if (!lacking.includes(true)) return;
-  const problem = "was promoted, and lacks records that the source has";
+  const problem = isAnotherLog
+    ? "was promoted, and cannot be compared with its source, which was recreated or restored"
+    : "was promoted, and lacks records that the source has";
   if (!isInUse) throw promotedError(name, problem);
   // After a real failover, a scheduled run finds the records that were left behind.
   log(`warning: ${name} ${problem}; to keep them, copy the source into a new stream with --as`);
@@ -66,14 +71,13 @@ async function endOfCopies(
   return { next: origin.offset + 1, logId: origin.logId };
 }
 
-/** Whether `source` has a record for the target's `shard` after `from`, or is another log. */
+/** Whether `source` has a record for the target's `shard` after `from`. */
 async function hasUncopied(
   source: ShardLog,
   from: Place,
   definition: Definition,
   shard: number,
 ): Promise<boolean> {
-  if (!await leadsTo(source, from)) return true;
   const { next: end, logId } = await source.tail();
   const subjects = definition.subjects.length > 0 ? definition.subjects : undefined;
   let next = Math.max(from.next, await source.oldest());
