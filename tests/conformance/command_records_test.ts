@@ -223,7 +223,7 @@ async function guessedTime({ felix }: Setting): Promise<void> {
   assertMatch(await warning(felix, "stream read warned --since Jan/4"), /is read as 2001-01-0/);
   await printed(felix, "stream read warned --since 2027-01-04T09:00");
   await printed(felix, "stream read warned --since 2027-01-04");
-  const zoned = ["Mon, 04 Jan 2027 10:00:00 +0000", "Mon Jan  4 10:00:00 UTC 2027"];
+  const zoned = ["Mon, 04 Jan 2027 10:00:00 +0000", "Mon Jan  4 10:00:00 AM UTC 2027"];
   for (const since of [...zoned, new Date().toUTCString()]) {
     await printed(felix, `stream read warned --since ${since.replaceAll(" ", "\t")}`);
   }
