@@ -125,5 +125,7 @@ function combined(failures: readonly TransportError[]): TransportError {
     if (code !== "unsupported") return message;
     return "if the broker is up but has no TCP listener, install @matrixai/quic for QUIC";
   });
-  return new TransportError(cause.code, reasons.join("; "), 0, { cause });
+  // A dialer that tries both transports itself repeats a reason.
+  const distinct = new Set(reasons.flatMap((reason) => reason.split("; ")));
+  return new TransportError(cause.code, [...distinct].join("; "), 0, { cause });
 }

@@ -52,3 +52,10 @@ Deno.test("a closed, filtered or non-Felix TCP port falls back to QUIC", async (
   const error = await assertRejects(() => winner(auto), TransportError, "@matrixai/quic");
   assertEquals(error.code, "dial_failed");
 });
+
+Deno.test("a reason that two dialers give is reported once", async () => {
+  const tcp = scripted("tcp", "dial_failed", "dial_failed", "dial_failed");
+  const both = tcpFirst(tcp, scripted("quic", "timeout"));
+  const error = await assertRejects(() => tcpFirst(tcp, both).connect(TARGET), TransportError);
+  assertEquals(error.message, "tcp; quic");
+});
