@@ -3,7 +3,6 @@
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogKind, SegmentLog } from "@felix/storage";
-import { floorIn } from "../core/mod.ts";
 import { ReplicaLog } from "./replica_log.ts";
 import type { GroupLogName, ShardLogName } from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
@@ -45,8 +44,6 @@ export class ShardLogs {
   readonly #open = new Map<ShardLogName, ReplicaLog>();
   #openFault: LogFault | null = null;
   #isClosed = false;
-  /** Whether a rebuild has discarded a journal that had a checkpoint of jobs. */
-  #hasLostCheckpoint = false;
 
   /** Creates the object without opening any log. `set` returns the newest replica set. */
   constructor(setup: ReplicaSetup, shard: ReplicatedShard, set: () => ReplicaSet) {
@@ -122,7 +119,7 @@ export class ShardLogs {
         }
       }
       await store.replicas.register(directory, log);
-      if (!this.#open.has(name)) this.#open.set(name, this.#replicaOf(name, log));
+      if (!this.#open.has(name)) this.#open.set(name, new ReplicaLog(log, name !== "stream"));
       return this.#open.get(name)!;
     } catch (error) {
       if (error instanceof StorageError && error.code === "corruption") {
@@ -170,17 +167,7 @@ export class ShardLogs {
   get #awaitsJournal(): boolean {
     const { self } = this.#setup;
     const { leader, learners } = this.#set();
-    if (leader === self) return false;
-    return learners.includes(self) || this.isUnverified || this.#hasLostCheckpoint;
-  }
-
-  #replicaOf(name: ShardLogName, log: SegmentLog): ReplicaLog {
-    const replica = new ReplicaLog(log, name !== "stream");
-    if (name !== "group_cursors") return replica;
-    replica.beforeReset = async () => {
-      this.#hasLostCheckpoint ||= await floorIn(log) !== null;
-    };
-    return replica;
+    return leader !== self && (learners.includes(self) || this.isUnverified);
   }
 
   async #distrust(name: ShardLogName, reason: string): Promise<void> {

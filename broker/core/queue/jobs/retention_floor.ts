@@ -3,7 +3,7 @@
 
 import { decodeChange, type SegmentLog } from "@felix/storage";
 import { recordsAt } from "../../stream/record_batch.ts";
-import { type Checkpoint, CHECKPOINT_KEY, decodeJson } from "../journal/job_format.ts";
+import { type Checkpoint, CHECKPOINT_KEY, decodeJson, PREFIX } from "../journal/job_format.ts";
 import { stampIn } from "../journal/job_stamp.ts";
 
 /** The journal is searched backwards, in steps that double up to this many records. */
@@ -13,12 +13,17 @@ const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 /** The job checkpoint to assume if the journal is partly unreadable; retention deletes nothing. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
+/** Entries that are written only after a first checkpoint, and can fill many batches. */
+const JOB_PREFIXES = [PREFIX.history, PREFIX.outcome, PREFIX.step, PREFIX.moved, PREFIX.id];
+
 /** The newest checkpoint in a range of a journal. A truncation changes `cuts`. */
 interface Search {
   readonly base: number;
   readonly readable: number;
   readonly cuts: number;
   readonly checkpoint: Checkpoint | null;
+  /** Whether the records that were read have an entry of a job. */
+  readonly hasJobs: boolean;
 }
 
 const searches = new WeakMap<SegmentLog, Search>();
@@ -44,17 +49,29 @@ export async function checkpointIn(journal: SegmentLog): Promise<Checkpoint | nu
   const last = searches.get(journal);
   const isCurrent = last?.cuts === cuts && last.readable <= readable &&
     (last.checkpoint === null || last.base === base);
-  const known = isCurrent ? last : { readable: base, checkpoint: null };
-  const checkpoint = await search(journal, Math.max(base, known.readable), readable) ??
+  const known = isCurrent ? last : { readable: base, checkpoint: null, hasJobs: false };
+  const seen = { hasJobs: known.hasJobs };
+  const checkpoint = await search(journal, Math.max(base, known.readable), readable, seen) ??
     known.checkpoint;
-  if (checkpoint !== KEEP_ALL) searches.set(journal, { base, readable, cuts, checkpoint });
+  if (checkpoint !== KEEP_ALL) searches.set(journal, { base, readable, cuts, checkpoint, ...seen });
   return checkpoint;
+}
+
+/**
+ * Whether a journal in which `checkpointIn` has just found nothing may be a part of one that has a
+ * checkpoint: it has entries of jobs, or it has been reset and is still empty.
+ */
+export function isIncomplete(journal: SegmentLog): boolean {
+  const last = searches.get(journal);
+  if (last?.cuts !== journal.snapshotFile.cuts) return true;
+  return last.hasJobs || (last.base > 0 && last.readable <= last.base);
 }
 
 async function search(
   journal: SegmentLog,
   base: number,
   readable: number,
+  seen: { hasJobs: boolean },
 ): Promise<Checkpoint | null> {
   for (let until = readable, step = 1; until > base; until -= step) {
     step = Math.min(2 * step, MAX_STEP_RECORDS);
@@ -65,6 +82,7 @@ async function search(
       for (const record of records) {
         const change = decodeChange(record, journal.label);
         if (change?.op === "put" && change.key === CHECKPOINT_KEY) newest = change.value;
+        seen.hasJobs ||= JOB_PREFIXES.some((prefix) => change?.key.startsWith(prefix));
       }
       from = next;
     }

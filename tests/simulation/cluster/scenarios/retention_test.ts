@@ -19,11 +19,13 @@ function holdersOf({ brokers }: SimulatedCluster, text: string): string[] {
 
 /**
  * A backlog of published jobs, which have no stamp, becomes overdue. Then a broker catches up over
- * a slow link, and leads. `choose` names it while the journal is still short.
+ * a slow link, and leads. `choose` names it before the queue exists, or else before its
+ * journal grows.
  */
 function catchingUp(
   brokers: number,
   choose: (cluster: SimulatedCluster) => Promise<SimulatedBroker>,
+  { isEarly = false, restarts = false } = {},
 ): Scenario {
   return {
     profile: { segmentBytes, brokers, replicas: 3 },
@@ -33,11 +35,12 @@ function catchingUp(
       await using client = await cluster.connect();
       const mail = client.queue("mail");
       const audit = client.queue("mail", { group: "audit" });
+      const early = isEarly ? await choose(cluster) : null;
       await mail.configure({ keep: true });
       await audit.configure({ keep: true, resultTtlMs: 3_600_000 });
       for (let count = 0; count < 150; count++) await client.stream("mail").publish("0");
       await sleep(20_000);
-      const next = await choose(cluster);
+      const next = early ?? await choose(cluster);
       // The results lengthen the journal, and compaction removes its first checkpoints.
       for (let count = 0; count < 150; count++) {
         const [job] = await audit.claim();
@@ -46,6 +49,11 @@ function catchingUp(
       await sleep(100_000);
       cluster.moveAway(next, { roundTripMs: 40, bytesPerSecond: 50_000 });
       if (!next.isReady) next.start();
+      if (restarts) {
+        await sleep(4000);
+        await next.stop();
+        next.start();
+      }
       await sleep(60_000);
       await cluster.beginMove("mail", next);
       const leads = async () => await cluster.leaderOf("mail") === next;
@@ -55,16 +63,26 @@ function catchingUp(
   };
 }
 
+async function stopFollower(cluster: SimulatedCluster): Promise<SimulatedBroker> {
+  const follower = cluster.broker((await cluster.assignment("mail")).replicas[0]!);
+  await follower.stop();
+  return follower;
+}
+
 export const SCENARIOS: Scenarios = {
   "a new replica keeps overdue jobs while its journal arrives": catchingUp(4, async (cluster) => {
     const { leader, replicas } = await cluster.assignment("mail");
     return cluster.brokers.find(({ id }) => id !== leader && !replicas.includes(id))!;
   }),
 
-  "a follower keeps overdue jobs while its journal is rebuilt": catchingUp(3, async (cluster) => {
-    const follower = cluster.broker((await cluster.assignment("mail")).replicas[0]!);
-    await follower.stop();
-    return follower;
+  "a follower keeps overdue jobs while its journal is rebuilt": catchingUp(3, stopFollower),
+
+  "a follower keeps them although it restarts in that rebuild": catchingUp(3, stopFollower, {
+    restarts: true,
+  }),
+
+  "a follower keeps those of a queue that it has missed": catchingUp(3, stopFollower, {
+    isEarly: true,
   }),
 
   "retention by age continues on brokers that restart often": {
