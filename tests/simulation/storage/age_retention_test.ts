@@ -80,6 +80,16 @@ Deno.test("overdue records wait if their copy could stop another worker's writes
   }
 });
 
+Deno.test("overdue records that wait for space count as late for erasure", async () => {
+  const space = () => ({ bytes: 1e6, freeBytes: 110_000 });
+  const disk = Object.assign(new SimulatedDisk(), { space });
+  const reserve = { bytes: 100_000, writers: 1 };
+  const { append, log, retainAt } = await open(disk, { eraseWithinMicros: 1000 }, { reserve });
+  await append(TIMES);
+  assertEquals(await retainAt(1001), TIMES);
+  assertEquals([log.measureErasure(0), log.measureErasure(6)], [0, 5]);
+});
+
 Deno.test("after a restart, the active segment is rolled by its first record's time", async () => {
   // A first time in the future gives way to the last.
   for (const times of [TIMES, [9000, 600]]) {
