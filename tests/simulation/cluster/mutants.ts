@@ -280,7 +280,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: "catalog/job_retention.ts",
     from: "if (log.isCompacted) return until;",
     to: "",
-    profile: "erasure reaches every disk",
+    profile: "erasure of a journal does not wait",
   },
   {
     name: "obsolete journal entries wait for the next write",

@@ -107,6 +107,21 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
+  "erasure of a journal does not wait for the stream's oldest job": {
+    profile,
+    async run(cluster) {
+      await create(cluster, "stream", "mail");
+      await using client = await cluster.connect();
+      const mail = client.queue("mail");
+      await mail.add("waiting");
+      const delayed = await mail.add("SECRET", { delayMs: 3_600_000 });
+      await sleep(2000);
+      await delayed.cancel();
+      await sleep(DEADLINE_MS);
+      assertEquals(cluster.brokers.filter((broker) => holds(broker, "SECRET")).length, 0);
+    },
+  },
+
   "erasure empties the followers of a cache whose last key is deleted": {
     profile,
     async run(cluster) {

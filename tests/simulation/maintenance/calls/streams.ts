@@ -1,7 +1,6 @@
 // The rows of streams, and of the client itself.
 
 import type { FelixClient, PublishResult, StreamHandle } from "@felix/client";
-import { failure } from "../answer.ts";
 import { after, call, first, HOUR_MS, KEYS, LATER, rowsOn, STREAMS, texts, turnOf } from "./row.ts";
 import type { Row } from "./row.ts";
 
@@ -145,9 +144,11 @@ const CLIENT = rowsOn("log", (client) => client, {
     (await client.refreshTopology()).length > 0
   ),
   "FelixClient.flush": call(async (client) => {
-    const stored = client.stream("log").publish("x").then(() => "stored", failure);
-    await client.flush();
-    return await stored;
+    const [stored] = await Promise.all([
+      isStored(client.stream("log").publish("x")),
+      client.flush(),
+    ]);
+    return stored;
   }),
   "FelixClient.stream, with create": call((client) =>
     isStored(client.stream("log", { create: true }).publish("x"))
