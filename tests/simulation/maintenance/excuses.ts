@@ -88,7 +88,7 @@ export const WITHOUT_ROW: Readonly<Record<string, RegExp>> = {
     ].map(({ source }) => source).join("|"),
   ),
   "The program implements it":
-    /^(?:ClientHooks|FelixLogger|TokenProvider|JobCodec|HandlerOfAnyJob)\./,
+    /^(?:ClientHooks|FelixLogger|TokenProvider|JobCodec|HandlerOfAnyJob|ConsumeOptions)\./,
   "It wraps or describes a method that has a row": /^(?:Typed\w+|HandlerJob|ChildTarget)\./,
   "It reports on the brokers, so maintenance changes its answer": /^Inspector\./,
   "It reports that its list is incomplete, and `sim cluster` has Kafka's clients": /\.kafkaGroups$/,
