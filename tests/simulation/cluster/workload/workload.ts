@@ -256,6 +256,8 @@ export class Workload {
     const loop = async () => {
       while (this.#isRunning) {
         await step();
+        // A pause after the last step would count as a slow call.
+        if (!this.#isRunning) break;
         // Favour short pauses, so that calls come in bursts.
         await sleep(3 * meanPauseMs * Math.random() ** 2);
       }
