@@ -49,7 +49,7 @@ Deno.test("a relay copies over QUIC if TCP does not answer, unless TCP is named"
   assertStringIncludes(named.err, "gave up");
 });
 
-Deno.test("a relay chooses the transport anew for each connection", async () => {
+Deno.test("a relay chooses a transport for each connection", async () => {
   assertEquals(await copy({}, "", 1), { code: 0, err: "", overTcp: 1, copied: 1 });
 });
 
