@@ -180,6 +180,67 @@ Deno.test("overdue records count as a late erasure, unless a job needs them", as
   }
 });
 
+Deno.test("a pass that a truncation overtakes leaves the new records", async () => {
+  const { log, append, retainAt } = await filled([1, 2, 3]);
+  await log.roll();
+  const replace = async (until: number) => {
+    await log.truncate(1);
+    await append([990, 991]);
+    await log.roll();
+    return until;
+  };
+  await log.retain(POLICY, 1000, replace);
+  assertEquals(await retainAt(1000), [990, 991]);
+});
+
+Deno.test("a pass shortens no segment that was replaced while it removed another", async () => {
+  const { disk, log, append } = await filled([1], { indexSpacingBytes: 1 });
+  await log.roll();
+  await append([2, 3, 4, 5]);
+  await log.roll();
+  const syncDirectory = disk.syncDirectory;
+  disk.syncDirectory = async (path) => {
+    disk.syncDirectory = syncDirectory;
+    await log.truncate(1);
+    await append([990, 991, 992, 993]);
+    await log.roll();
+    await disk.syncDirectory(path);
+  };
+  await log.retain({ maxBytes: 100 }, 1000);
+  assertEquals([log.base, log.tail], [1, 5]);
+});
+
+Deno.test("removal at any moment of a truncation leaves an intact log", async () => {
+  for (const remove of ["retain", "trim"]) {
+    for (let turns = 0; turns < 100; turns++) {
+      const { disk, store, log, append } = await filled([1, 2]);
+      await log.roll();
+      await append([3, 4]);
+      await log.generations.hold(true);
+      await log.generations.advance(2);
+      const truncated = log.truncate(2);
+      for (let turn = 0; turn < turns; turn++) await undefined;
+      await Promise.all([
+        truncated,
+        remove === "trim" ? log.trimBefore(2) : log.retain(POLICY, 850),
+      ]);
+      await append([840]);
+      await store.close();
+      assertEquals(
+        await (await open(disk)).retainAt(1000),
+        [840],
+        `${remove} after ${turns} turns`,
+      );
+    }
+  }
+});
+
+Deno.test("a trim that waits for a truncation precedes a later reset", async () => {
+  const { log, append, retainAt } = await filled();
+  await Promise.all([log.truncate(3), log.trimBefore(2), log.reset(0), append([990]), log.roll()]);
+  assertEquals(await retainAt(1000), [990]);
+});
+
 Deno.test("a crash while overdue records leave loses no other record", async () => {
   const { states } = await everyCrash({
     async live(disk) {
