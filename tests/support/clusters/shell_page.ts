@@ -5,8 +5,8 @@ import { fromBundle } from "../bundles.ts";
 import { REPOSITORY_ROOT } from "../repository.ts";
 import { cleanEnvironment, ServerFailed } from "../server_process.ts";
 
-/** Timeout of one command, generous enough for a busy machine. */
-const TIMEOUT_MS = 180_000;
+/** Timeout of one command. The longest, an installation from git, takes minutes under load. */
+const TIMEOUT_MS = 600_000;
 
 export interface Block {
   readonly code: string;
