@@ -52,14 +52,17 @@ export function slowness(
   return isSlow ? `calls take ${tookMs} ms instead of ${usualMs}` : null;
 }
 
-/** The gets, of `samples` in call order, that had no earlier write of their key to wait for. */
-export function independentGets(samples: readonly Sample[]): Sample[] {
+/**
+ * The gets, of `samples` in call order, that began from `fromMs` on, and had no write of their key
+ * to wait for, nor any other get than these. One that overtook a get could read an older value.
+ */
+export function independentGets(samples: readonly Sample[], fromMs: number): Sample[] {
   const busyUntilMs = new Map<string, number>();
   return samples.filter(({ kind, key, startMs, endMs, error }) => {
     const untilMs = busyUntilMs.get(key) ?? -Infinity;
-    if (kind === "get") return untilMs < startMs;
+    if (kind === "get" && startMs >= fromMs && untilMs < startMs) return true;
     // Nothing shows when the broker has answered a write whose caller gave up.
-    const answeredMs = error?.outcomeUnknown ? Infinity : endMs;
+    const answeredMs = kind !== "get" && error?.outcomeUnknown ? Infinity : endMs;
     busyUntilMs.set(key, Math.max(untilMs, answeredMs));
     return false;
   });

@@ -32,7 +32,14 @@ Deno.test("a get is independent once the earlier writes of its key are answered"
     { startMs: 12, endMs: 20, kind: "put", error },
     { startMs: 30 },
   );
-  assertEquals(numbers(independentGets(calls)), [1, 4, 5]);
+  assertEquals(numbers(independentGets(calls, 0)), [1, 4, 5]);
+});
+
+Deno.test("a get behind one that may wait for writes is not independent", () => {
+  const get = (startMs: number, endMs: number) => ({ startMs, endMs });
+  const calls = samples({ kind: "put" }, get(5, 20), get(15, 30), get(31, 50), get(40, 50));
+  assertEquals(numbers(independentGets(calls, 0)), [4, 5]);
+  assertEquals(numbers(independentGets(calls, 35)), []);
 });
 
 Deno.test("positions must rise within a sequence, but not across sequences", () => {
