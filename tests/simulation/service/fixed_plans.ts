@@ -5,6 +5,8 @@ import type { Plan } from "./plan.ts";
 
 export interface FixedPlan {
   readonly plan: Plan;
+  /** The seed with which the plan met its fault, if not 1. */
+  readonly seed?: number;
   /** Set while the fault is not mended. */
   readonly known?: {
     /** Matches the fault's violations. */
@@ -81,6 +83,17 @@ export const FIXED_PLANS: Readonly<Record<string, FixedPlan>> = {
       deadline: 5,
       disturbance: "crash",
       lastsMs: 3000,
+    },
+  },
+  "recovery: distant puts and touches with a short timeout outlive a drain": {
+    seed: 2,
+    plan: {
+      ...USUAL,
+      kinds: ["put", "touch", "get"],
+      rate: 400,
+      roundTripMs: 150,
+      deadline: 5,
+      disturbance: "drain",
     },
   },
   "recovery: a busy counter follows its leader": {

@@ -7,10 +7,10 @@ import { formatPlan, planOf } from "./plan.ts";
 
 Deno.test("the fixed plans of the service simulation", async (context) => {
   using simulator = new Simulator();
-  for (const [name, { plan, known }] of Object.entries(FIXED_PLANS)) {
+  for (const [name, { plan, seed = 1, known }] of Object.entries(FIXED_PLANS)) {
     const fn = async () => {
-      const { violations } = await simulator.run({ seed: 1, plan, output: "none" });
-      const replay = `Replay: deno task sim service --seed 1 --plan ${formatPlan(plan)}`;
+      const { violations } = await simulator.run({ seed, plan, output: "none" });
+      const replay = `Replay: deno task sim service --seed ${seed} --plan ${formatPlan(plan)}`;
       const unknown = violations.filter((each) => !known?.violation.test(each));
       assertEquals(unknown, [], [...unknown, replay].join("\n"));
       assert(!known || violations.length > 0, "The fault is mended: remove `known` from its plan.");
