@@ -53,8 +53,8 @@ export function slowness(
 }
 
 /**
- * The gets, of `samples` in call order, that began from `fromMs` on, and had no write of their key
- * to wait for, nor any other get than these. One that overtook a get could read an older value.
+ * The gets, of `samples` in call order, that began from `fromMs` on and had nothing to wait for.
+ * A get waits for the writes of its key, and for each get of its key that is left out here.
  */
 export function independentGets(samples: readonly Sample[], fromMs: number): Sample[] {
   const busyUntilMs = new Map<string, number>();
