@@ -28,6 +28,11 @@ export class ShardBackups {
     return this.#store.reserve.spareBytes();
   }
 
+  /** The time that this broker would give to a record now. */
+  nowMicros(): number {
+    return this.#store.nowMicros();
+  }
+
   /** For how long the times that this broker gives to records have not run back. */
   steadyMs(): number {
     return this.#store.steadyMs;

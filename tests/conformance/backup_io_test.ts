@@ -7,7 +7,7 @@ import { done, fails, felixIn, MANIFEST } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
-import { steadyMsOf } from "../support/shard_backup.ts";
+import { clockOf } from "../support/shard_backup.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const FELIX = new URL("felix.ts", REPOSITORY_ROOT).pathname;
@@ -363,13 +363,15 @@ Deno.test("restoring a cache that has had locks warns that their fences start lo
   assertEquals([code, err.match(/\w+ has had locks/g)], [0, ["profiles has had locks"]]);
 });
 
-Deno.test("a snapshot says for how long the broker's clock has been steady", async () => {
+Deno.test("a snapshot states the broker's time, and for how long it has been steady", async () => {
   const startedMs = performance.now();
   await using broker = (await start()).broker;
   await using client = await connectTo(broker);
   const names = { tenant_id: "t1", namespace: "default", name: "orders" };
-  const steadyMs = () => steadyMsOf(client, { kind: "stream", ...names, shard: 0 });
-  const first = await steadyMs();
-  assert(first <= performance.now() - startedMs);
-  await poll(async () => await steadyMs() > first);
+  const clock = () => clockOf(client, { kind: "stream", ...names, shard: 0 });
+  const askedMs = Date.now();
+  const { nowMs, steadyMs } = await clock();
+  assert(askedMs - 1000 < nowMs && nowMs < Date.now() + 1000, `${nowMs} after ${askedMs}`);
+  assert(steadyMs <= performance.now() - startedMs);
+  await poll(async () => (await clock()).steadyMs > steadyMs);
 });

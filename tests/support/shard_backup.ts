@@ -36,11 +36,15 @@ export async function backUpShard(
   });
 }
 
-/** For how long the clock of the shard's leader has not stepped back, as a snapshot states it. */
-export function steadyMsOf(client: FelixClient, shard: BackupShard): Promise<number> {
+/** The clock of the shard's leader, as a snapshot states it. */
+export function clockOf(
+  client: FelixClient,
+  shard: BackupShard,
+): Promise<{ nowMs: number; steadyMs: number }> {
   return new Site(client, TIMEOUT_MS).transfer({
     request: { type: "deno.backup_open", shard, held: [] },
     opened: "deno.backup_opened",
-    run: (_, { steady_ms }) => Promise.resolve(Number(steady_ms)),
+    run: (_, { now_micros, steady_ms }) =>
+      Promise.resolve({ nowMs: Number(now_micros) / 1000, steadyMs: Number(steady_ms) }),
   });
 }

@@ -8,7 +8,12 @@ export const BACKUP_MESSAGES: readonly MessageSchema[] = [
   message("deno.backup_list"),
   message("deno.backup_catalog", optional("document", TEXT)),
   message("deno.backup_open", required("shard", BACKUP_SHARD), required("held", list(HELD_LOG))),
-  message("deno.backup_opened", required("logs", list(BACKUP_LOG)), optional("steady_ms", U64)),
+  message(
+    "deno.backup_opened",
+    required("logs", list(BACKUP_LOG)),
+    optional("now_micros", U64),
+    optional("steady_ms", U64),
+  ),
   message("deno.backup_read"),
   message("deno.restore_open", required("shard", BACKUP_SHARD), optional("bytes", U64)),
   message("deno.restore_log", required("log", BACKUP_LOG)),

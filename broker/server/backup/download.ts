@@ -47,8 +47,9 @@ export class Download {
       }),
       ...position > base && { first: BigInt(position) },
     }));
+    const now_micros = BigInt(Math.floor(this.#backups.nowMicros()));
     const steady_ms = BigInt(Math.floor(this.#backups.steadyMs()));
-    return { type: "deno.backup_opened", logs, steady_ms };
+    return { type: "deno.backup_opened", logs, now_micros, steady_ms };
   }
 
   /**

@@ -69,6 +69,8 @@ export class Copier {
   readonly #added = new Map<string, Map<string, number>>();
   /** By shard and log, the time of the last record that this backup has added. */
   readonly #endMicros = new Map<string, number>();
+  /** How far the fastest broker's clock is at least ahead of the command's, once one has said. */
+  #aheadMs: number | null = null;
   /** Whether a shard has timed out. */
   #isHurried = false;
   #checkpointMs = performance.now();
@@ -88,6 +90,11 @@ export class Copier {
     this.#startedMs = clock.monotonicMs();
     this.#held = held;
     this.#isDue = isDue;
+  }
+
+  /** A time that both the command's clock and a broker's have reached. */
+  reachedMs(): number {
+    return this.#clock.nowMs() + Math.min(this.#aheadMs ?? 0, 0);
   }
 
   /**
@@ -217,10 +224,14 @@ export class Copier {
   async #download(
     task: Task,
     stream: TransferStream,
-    { logs: opened, steady_ms }: BackupOpenedMessage,
+    { logs: opened, now_micros, steady_ms }: BackupOpenedMessage,
     progressed: () => void,
   ): Promise<void> {
     const { id, writer, untilMicros, lastMicros } = task;
+    if (now_micros !== undefined) {
+      const aheadMs = Number(now_micros) / 1000 - this.#clock.nowMs();
+      this.#aheadMs = Math.max(this.#aheadMs ?? aheadMs, aheadMs);
+    }
     const heldOf = ({ log }: BackupLog) => this.#held[id]!.find((each) => each.log === log);
     const elapsedMs = this.#clock.monotonicMs() - (this.#askedMs.get(id) ?? this.#startedMs);
     this.#askedMs.set(id, task.askedMs);

@@ -70,7 +70,7 @@ export class Passes {
   /** Extends the shards until none is ahead of the others, or the passes are used up. */
   async settle(lanes: number): Promise<void> {
     for (let pass = 0; pass < MAX_FURTHER_PASSES && this.#ahead.size > 0; pass++) {
-      const earlyMs = this.#momentMicros / 1000 + 1 - this.#clock.nowMs();
+      const earlyMs = this.#momentMicros / 1000 + 1 - this.#copier.reachedMs();
       if (pass > 0 && earlyMs > 0) await this.#clock.sleep(Math.min(earlyMs, MAX_WAIT_MS));
       try {
         await this.#further(lanes);
@@ -104,7 +104,7 @@ export class Passes {
   async #further(lanes: number): Promise<void> {
     // If the moment is still to come, as after a clock stepped back, shards that are read later get
     // later records. Only a pass that adds nothing then shows that none is ahead.
-    const hasPassed = this.#momentMicros < this.#clock.nowMs() * 1000;
+    const hasPassed = this.#momentMicros < this.#copier.reachedMs() * 1000;
     this.#adopt(await this.#site.metadata());
     // A deletion is an effect without a time, so take everything that may have come before it.
     const untilMicros = this.#hasDeletion ? Infinity : this.#momentMicros;

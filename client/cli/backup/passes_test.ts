@@ -18,7 +18,11 @@ async function endsAfterStep(stepAt: number, sign: Sign): Promise<number[]> {
   cluster.append(log, scene.nowMs * 1000);
   let requests = 0;
   let steppedMs = 0;
-  if (sign === "answer") cluster.steadyMsOf = () => scene.nowMs - steppedMs;
+  if (sign === "answer") {
+    cluster.clockOf = () => {
+      return { nowMs: scene.nowMs - (steppedMs ? 30_000 : 0), steadyMs: scene.nowMs - steppedMs };
+    };
+  }
   cluster.onRequest = () => {
     const nowMicros = ++scene.nowMs * 1000;
     if (++requests !== stepAt) return;
@@ -44,6 +48,34 @@ for (const [sign, expected] of Object.entries(ALL_OR_NONE)) {
     assertEquals([...ends], expected);
   });
 }
+
+/** Backs up two shards of a broker that is 30 s behind, while a program writes to both in turn. */
+async function backUpBehind(hasEarlyRecord: boolean) {
+  const scene = new Scene(new Random(1));
+  const { cluster } = scene;
+  const { logs } = cluster.create({ ...SCOPE, stream: "mail", shards: 2 });
+  const [quiet] = cluster.create({ ...SCOPE, stream: "quiet", shards: 1 }).logs;
+  // The clock stepped back after this record, and before the backup.
+  if (hasEarlyRecord) cluster.append(quiet!, (scene.nowMs - 1000) * 1000);
+  cluster.clockOf = () => ({ nowMs: scene.nowMs - 30_000, steadyMs: 999 });
+  cluster.onRequest = () => {
+    scene.nowMs++;
+    for (const log of logs) cluster.append(log, (scene.nowMs - 30_000) * 1000);
+  };
+  await scene.run("create DIR --mib-per-second 100");
+  const { shards, skewed } = scene.manifests()[0]!;
+  return { ends: Object.values(shards).flat().map(({ next }) => next), skewed };
+}
+
+Deno.test("a backup is skewed if only the command's clock has passed its moment", async () => {
+  const { skewed } = await backUpBehind(true);
+  assertEquals(skewed?.length, 2);
+});
+
+Deno.test("a backup ends at one moment although the broker's clock is behind", async () => {
+  const { ends, skewed } = await backUpBehind(false);
+  assertEquals([ends[0], skewed], [ends[1], undefined]);
+});
 
 Deno.test("a Kafka group's offsets never lie beyond its stream's copy", async () => {
   const scene = new Scene(new Random(1));

@@ -41,8 +41,8 @@ export class ModelCluster {
   uploadsUntilDeath = Infinity;
   /** Called before each request and each page, so that a test can change the cluster there. */
   onRequest = (): void => {};
-  /** For how long the clock of a log's leader has not stepped back. Older brokers do not say. */
-  steadyMsOf = (_: ModelLog): number | undefined => undefined;
+  /** What a log's leader says of its clock. Older brokers say nothing. */
+  clockOf = (_: ModelLog): { nowMs: number; steadyMs: number } | null => null;
   #broker = "first";
   readonly #unique: Counter;
 
@@ -168,9 +168,10 @@ export class ModelCluster {
       return pages.shift();
     };
     const logs = snapshots.map(({ opened }) => opened);
-    const steadyMs = this.steadyMsOf(log);
-    const steady_ms = steadyMs === undefined ? undefined : BigInt(steadyMs);
-    return run({ send() {}, page }, { logs, steady_ms });
+    const clock = this.clockOf(log);
+    const times = clock &&
+      { now_micros: BigInt(clock.nowMs * 1000), steady_ms: BigInt(clock.steadyMs) };
+    return run({ send() {}, page }, { logs, ...times });
   }
 }
 

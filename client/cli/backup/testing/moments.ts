@@ -87,9 +87,10 @@ class Moments {
       for (let left = random.below(3); left > 0; left--) this.#write(scene.nowMs - left / 10);
       if (faults.length > 0 && random.chance(faultChance)) random.pick(faults)();
     };
-    scene.cluster.steadyMsOf = (log) => {
+    scene.cluster.clockOf = (log) => {
       const { leader } = this.#shards.find((shard) => shard.log === log)!;
-      return scene.nowMs - this.#steppedMs[leader]!;
+      const nowMs = scene.nowMs + this.#aheadMs[leader]!;
+      return { nowMs, steadyMs: scene.nowMs - this.#steppedMs[leader]! };
     };
     scene.onManifest = (manifest) => this.#failure ??= this.#judge(manifest);
     for (let left = 20; left > 0; left--) scene.cluster.onRequest();
