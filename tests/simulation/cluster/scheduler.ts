@@ -11,6 +11,9 @@ import { Random } from "../random.ts";
 import { beginEvent } from "./spin_watch.ts";
 import type { Distance } from "./distance.ts";
 
+/** One packet in a hundred takes up to this many times the usual latency. */
+export const SLOWEST_PACKET = 20;
+
 const context = new AsyncLocalStorage<SimulatedProcess>();
 
 /** The process that the calling code runs in; `undefined` outside a simulation. */
@@ -79,7 +82,8 @@ export class Scheduler {
   /** Random latency of one packet, occasionally a long one; `null` if a partition drops it. */
   latencyMs(from: string, to: string): number | null {
     for (const drops of this.partitions) if (drops(from, to)) return null;
-    return this.#latencyMs * this.random.between(0.5, this.random.chance(0.01) ? 20 : 1.5);
+    const most = this.random.chance(0.01) ? SLOWEST_PACKET : 1.5;
+    return this.#latencyMs * this.random.between(0.5, most);
   }
 }
 

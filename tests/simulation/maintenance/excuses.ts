@@ -3,6 +3,7 @@
 import { ADAPTER_ROWS } from "./calls/adapters.ts";
 import { CROSSED, type Difference } from "./calls/caller.ts";
 import { ONLY_RESTART } from "./calls/scenario.ts";
+import { LOST_CLAIMS } from "./durations/streams.ts";
 
 export interface Excuse {
   /** The rows that may differ; by default, all. */
@@ -28,6 +29,12 @@ export const EXCUSES: readonly Excuse[] = [
     page: "docs/rules.md",
     sentence: "Claims are held in memory unless the group is ordered, has limits or has " +
       '`claims: "durable"`, so records that were claimed at that moment are delivered again.',
+  },
+  {
+    rows: ["GroupHandle.consume"],
+    text: JSON.stringify([`each once, in order${LOST_CLAIMS}`, [1]]),
+    page: "docs/rules.md",
+    sentence: "records that were claimed at that moment are delivered again.",
   },
   {
     rows: ADAPTER_ROWS.map(({ name }) => name),

@@ -3,7 +3,7 @@
 import { sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../../cluster/cluster.ts";
 import { TENANT } from "../../cluster/control_plane.ts";
-import { currentProcess } from "../../cluster/scheduler.ts";
+import { currentProcess, SLOWEST_PACKET } from "../../cluster/scheduler.ts";
 import type { Random } from "../../random.ts";
 import { LATE_MS } from "../answer.ts";
 import { Credential, drain, move, restart } from "../operations.ts";
@@ -41,7 +41,7 @@ export async function compareCalls(cluster: SimulatedCluster, only: string): Pro
     connect: (options) => credential.connect(options),
     random,
     lateMs: LATE_MS,
-    crossingMs: 25,
+    crossingMs: SLOWEST_PACKET * cluster.profile.latencyMs,
   });
   await caller.learn(rows);
 

@@ -7,6 +7,9 @@ import { texts } from "../calls/row.ts";
 import { END_MS, follow, keepWriting, LASTS_MS, orderOf, type Row, rowsOf } from "./row.ts";
 import type { Scene } from "./row.ts";
 
+/** Marks a consumer that has repeated no more records than it has lost claims. */
+export const LOST_CLAIMS = ", apart from lost claims";
+
 async function subscribed(scene: Scene, everyMs: number) {
   const seen: string[] = [];
   const events = await scene.stream.subscribe({ subjects: ["a"] });
@@ -17,12 +20,16 @@ async function subscribed(scene: Scene, everyMs: number) {
 async function consumed(scene: Scene, options: GroupOptions, handlerMs: number) {
   const seen: string[] = [];
   const attempts = new Set<number>();
-  scene.client.group(scene.name, "g", options).consume(async (claim) => {
+  const worker = scene.client.group(scene.name, "g", options).consume(async (claim) => {
     seen.push(claim.text());
     attempts.add(claim.attempts);
     if (handlerMs > 0) await sleep(handlerMs);
   });
-  return [orderOf(seen, await keepPublishing(scene, 400)), attempts];
+  const count = await keepPublishing(scene, 400);
+  const distinct = [...new Set(seen)];
+  const repeats = seen.length - distinct.length;
+  const hasLostClaims = repeats > 0 && repeats <= worker.stats().staleClaims;
+  return [hasLostClaims ? orderOf(distinct, count) + LOST_CLAIMS : orderOf(seen, count), attempts];
 }
 
 async function consumedSlowly({ stream, at }: Scene) {
