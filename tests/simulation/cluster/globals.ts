@@ -21,10 +21,22 @@ export function virtualizeGlobals(): void {
     return { rss: currentProcess()!.residentBytes, heapTotal: 0, heapUsed: 0, external: 0 };
   };
   globalThis.fetch = () => Promise.reject(new TypeError("a simulation has no real network"));
-  // Workers send stack traces to the broker, so a seed would depend on the checkout's path.
-  const prepareStackTrace = (error: Error, frames: object[]): string =>
-    [error, ...frames].join("\n    at ").replaceAll(REPOSITORY_ROOT.pathname, "");
-  Object.assign(Error, { prepareStackTrace });
+  virtualizeStacks();
+}
+
+/**
+ * Workers send stack traces to the broker, so their length decides a seed's course. They must hold
+ * neither the checkout's path nor the runtime's frames, which vary with the real event loop.
+ */
+function virtualizeStacks(): void {
+  const { stackTraceLimit } = Error;
+  const prepareStackTrace = (error: Error, frames: object[]): string => {
+    const own = frames.map(String).filter((frame) => !/\bext:/.test(frame));
+    const lines = [error, ...own.slice(0, stackTraceLimit)];
+    return lines.join("\n    at ").replaceAll(REPOSITORY_ROOT.pathname, "");
+  };
+  // The runtime's frames count towards the limit, and must not displace others.
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit: 2 * stackTraceLimit });
 }
 
 class Timer {

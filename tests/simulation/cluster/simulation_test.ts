@@ -36,6 +36,15 @@ Deno.test("an endless loop fails the seed, and its stack trace is reported", asy
   assertMatch(violations.join(), /spins without yielding:\n.*spin .*spin_fixture\.ts/);
 });
 
+Deno.test("a stack trace does not depend on how the real event loop resumed its code", async () => {
+  using simulator = new Simulator();
+  const module = import.meta.resolve("./stack_fixture.ts");
+  const { result } = await simulator.run({ module, name: "stacks", seed: 1, output: "none" });
+  const [afterTimer, afterTick] = result as [string, string];
+  assertMatch(afterTimer, /^Error\n +at stackAfter \(tests\/simulation\//);
+  assertEquals(afterTick, afterTimer);
+});
+
 Deno.test("the checker allows a lost write only around a fault the settings do not cover", () => {
   const verdict = (fixed: Partial<Profile>, fault: FaultName, atMs: number): string => {
     const shard = { object: "history-0", shard: 0 };
