@@ -66,6 +66,34 @@ Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", asyn
   ]);
 });
 
+Deno.test("a rebuild frees its slot although the log grows during every round trip", async () => {
+  const store = await simulatedStore();
+  const log = await store.openLog("streams", KEY);
+  const write = () => log.append([{ payload: new Uint8Array(3) }]);
+  await write();
+  const conflict = { kind: "refused", code: "log_conflict", expected: 0, detail: "" } as const;
+  const throttle = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
+  const asked: string[] = [];
+  const { promise, resolve } = Promise.withResolvers<void>();
+  new LogShipper({
+    ...PLAIN,
+    copy: new ReplicaLog(log),
+    followers: [{ node: "distant", isVoter: true }],
+    async ask(_, request) {
+      asked.push(throttle.rebuilding === 0 ? request.kind : `${request.kind} in a slot`);
+      if (asked.length === 1) return conflict;
+      if (asked.length === 4) return new Promise(() => resolve());
+      await write();
+      if (request.kind !== "records") return { kind: "stored", durable: 0 };
+      return { kind: "stored", durable: request.batch.first + request.batch.records.length };
+    },
+    later: () => () => {},
+    pace: throttle,
+  }).wake();
+  await promise;
+  assertEquals(asked, ["records", "rebuild in a slot", "records in a slot", "records"]);
+});
+
 Deno.test("a failed read is retried while other followers are being shipped to", async () => {
   const store = await simulatedStore();
   const log = await store.openLog("streams", KEY);
