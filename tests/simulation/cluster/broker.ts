@@ -21,6 +21,11 @@ import { SimulatedProcess } from "./scheduler.ts";
 import { traceLog } from "./trace_log.ts";
 import { DATA_DIRECTORY, Volume } from "./volume.ts";
 
+/** Imports what a broker with a Kafka listener imports when it starts. */
+export const importKafka = (): Promise<unknown> => import("../../../broker/kafka/listener.ts");
+// Load it now: during a run, virtual time would pass for as long as that really takes.
+await importKafka();
+
 /** A placeholder certificate; the simulated brokers read only its expiry date. */
 const CERTIFICATE = await createCertificateAuthority("Simulation");
 const RESTART_MS = 2000;

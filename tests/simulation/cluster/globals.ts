@@ -2,6 +2,8 @@
 // process, so that production code runs unchanged and deterministically. It cannot be undone: only
 // the simulation's worker calls it. Imports from `node:timers` and `node:crypto` are not replaced.
 
+import { getActiveResourcesInfo } from "node:process";
+import { setImmediate as realTurn } from "node:timers/promises";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { currentProcess } from "./scheduler.ts";
 
@@ -113,6 +115,8 @@ function virtualizeCrypto(): void {
       return new Promise((resolve) =>
         process.scheduler.events.after(0, async () => {
           await settled;
+          // The client's real immediates have run for an unknown number of turns, so let them end.
+          while (getActiveResourcesInfo().includes("Immediate")) await realTurn();
           process.after(0.05, () => resolve(result));
         })
       );

@@ -5,6 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { History } from "../../history/entry.ts";
 import { type FaultName, FAULTS } from "./faults.ts";
 import { type Profile, profileOf } from "./profile.ts";
+import type { ScenarioTask } from "./scenario.ts";
 import type { Outcome, Task } from "./simulation.ts";
 import { Simulator } from "./simulator.ts";
 import { checkHistory, lossPeriods } from "./verdict.ts";
@@ -36,13 +37,28 @@ Deno.test("an endless loop fails the seed, and its stack trace is reported", asy
   assertMatch(violations.join(), /spins without yielding:\n.*spin .*spin_fixture\.ts/);
 });
 
+function replayFixture(name: string): ScenarioTask {
+  return { module: import.meta.resolve("./replay_fixture.ts"), name, seed: 1, output: "none" };
+}
+
 Deno.test("a stack trace does not depend on how the real event loop resumed its code", async () => {
   using simulator = new Simulator();
-  const module = import.meta.resolve("./stack_fixture.ts");
-  const { result } = await simulator.run({ module, name: "stacks", seed: 1, output: "none" });
-  const [afterTimer, afterTick] = result as [string, string];
+  const { result } = await simulator.run(replayFixture("stacks"));
+  const [afterTimer, ...others] = result as [string, string, string];
   assertMatch(afterTimer, /^Error\n +at stackAfter \(tests\/simulation\//);
-  assertEquals(afterTick, afterTimer);
+  assertEquals(others, [afterTimer, afterTimer]);
+});
+
+Deno.test("real immediates do not race with the real time that cryptography takes", async () => {
+  using simulator = new Simulator();
+  const { result: turnsLeft } = await simulator.run(replayFixture("immediates"));
+  assertEquals(turnsLeft, 0);
+});
+
+Deno.test("a broker does not wait in real time for the Kafka listener's code", async () => {
+  using simulator = new Simulator();
+  const { result } = await simulator.run(replayFixture("imports"));
+  assertEquals(result, "at once");
 });
 
 Deno.test("the checker allows a lost write only around a fault the settings do not cover", () => {

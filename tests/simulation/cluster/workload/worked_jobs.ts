@@ -11,7 +11,7 @@ import { type SimulatedCluster, WORKED } from "../cluster.ts";
 import { checkJobs, type Info, isLapse, type JobLife, overlaps } from "./job_rules.ts";
 import { type JobData, type JobKind, JobWorkers } from "./job_workers.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
-import type { Period } from "../scheduler.ts";
+import { type Period, SLOWEST_PACKET } from "../scheduler.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 /** A day, which is longer than a simulation run plus any clock jump in it. */
@@ -254,10 +254,9 @@ export class WorkedJobs {
     }
     for (const name of this.#duplicates) this.#check(!runs.has(name), `the duplicate ${name} ran`);
     for (const { label, startMs, host } of [...runs.values()].flat()) {
-      // Let jobs start for a while after `pause()` returned, since a delivery may be in flight: the
-      // slowest packet takes twenty times the usual latency.
+      // Let jobs start for a while after `pause()` returned, since a delivery may be in flight.
       const pause = this.#pauses.find((pause) =>
-        startMs > pause.startMs + 20 * latencyMs && startMs < pause.endMs
+        startMs > pause.startMs + SLOWEST_PACKET * latencyMs && startMs < pause.endMs
       );
       if (pause === undefined) continue;
       const mayBeLate = overlaps([...host.faults, ...outages], pause.sentMs - SLOW_MS, startMs);
