@@ -1,7 +1,7 @@
 // A real broker on a simulated machine, started through the production path. Like a service
 // manager, the machine restarts a broker that exits on its own.
 
-import { type ProbeRoutes, type RequestActions, workerId } from "@felix/service";
+import { MetricsPage, type ProbeRoutes, type RequestActions, workerId } from "@felix/service";
 import { createCertificateAuthority } from "@felix/transport/certificates";
 import { fileURLToPath } from "node:url";
 import { ControlPlane } from "../../../broker/cluster/control_plane/control_plane_client.ts";
@@ -21,10 +21,12 @@ import { SimulatedProcess } from "./scheduler.ts";
 import { traceLog } from "./trace_log.ts";
 import { DATA_DIRECTORY, Volume } from "./volume.ts";
 
-/** Imports what a broker with a Kafka listener imports when it starts. */
-export const importKafka = (): Promise<unknown> => import("../../../broker/kafka/listener.ts");
+/** Imports the code that a broker imports only when it needs it. */
+export function importLazyCode(): Promise<unknown> {
+  return Promise.all([import("../../../broker/kafka/listener.ts"), new MetricsPage([]).render()]);
+}
 // Load it now: during a run, virtual time would pass for as long as that really takes.
-await importKafka();
+await importLazyCode();
 
 /** A placeholder certificate; the simulated brokers read only its expiry date. */
 const CERTIFICATE = await createCertificateAuthority("Simulation");

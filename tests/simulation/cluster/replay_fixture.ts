@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import { setImmediate } from "node:timers";
-import { importKafka } from "./broker.ts";
+import { importLazyCode } from "./broker.ts";
 import type { Scenarios } from "./scenario.ts";
 
 /** More callers than a stack trace holds. */
@@ -35,7 +35,7 @@ export const SCENARIOS: Scenarios = {
   },
   imports: {
     run() {
-      const imported = importKafka().then(() => "at once");
+      const imported = importLazyCode().then(() => "at once");
       const waited = new Promise((resolve) => process.nextTick(resolve, "later"));
       return Promise.race([imported, waited]);
     },

@@ -55,7 +55,7 @@ Deno.test("real immediates do not race with the real time that cryptography take
   assertEquals(turnsLeft, 0);
 });
 
-Deno.test("a broker does not wait in real time for the Kafka listener's code", async () => {
+Deno.test("a broker does not wait in real time for the code that it imports lazily", async () => {
   using simulator = new Simulator();
   const { result } = await simulator.run(replayFixture("imports"));
   assertEquals(result, "at once");
