@@ -11,9 +11,9 @@ const bytesOf = (text: string | Uint8Array) =>
 const storedBytes = (body: string) => bytesOf(payloadOf(parseBody(bytesOf(body)) as object));
 const stored = (body: string) => new TextDecoder().decode(storedBytes(body));
 
-Deno.test("a number in data is stored as it was written", () => {
+Deno.test("a number in data is stored as it was written", async () => {
   const number = fc.stringMatching(/^-?(0|[1-9]\d{0,25})(\.\d{1,25})?([eE][-+]?\d{1,3})?$/);
-  fc.assert(
+  await fc.assert(
     fc.property(number, (text) => {
       assertEquals(stored(`{"data":${text}}`), text);
       assertEquals(stored(`{"data": {"a": [${text} ]}}`), `{"a":[${text}]}`);
@@ -27,9 +27,9 @@ Deno.test("a job's options are parsed as plain numbers, unlike the numbers in it
   assertEquals(job!.delayMs, 1000);
 });
 
-Deno.test("a payload that was read can be republished unchanged", () => {
+Deno.test("a payload that was read can be republished unchanged", async () => {
   const payload = fc.oneof(fc.uint8Array(), fc.string({ unit: "grapheme" }).map(bytesOf));
-  fc.assert(fc.property(payload, fc.constantFrom("text", "base64"), (bytes, encoding) => {
+  await fc.assert(fc.property(payload, fc.constantFrom("text", "base64"), (bytes, encoding) => {
     assertEquals(storedBytes(stringify(contentOf(bytes, encoding))), bytes);
   }));
 });
@@ -47,9 +47,9 @@ Deno.test("exactly one payload field is required, and text must be well-formed",
   assertEquals(stored('{"data":null}'), "null");
 });
 
-Deno.test("a body parses as with JSON.parse, apart from its payloads", () => {
+Deno.test("a body parses as with JSON.parse, apart from its payloads", async () => {
   const item = fc.dictionary(fc.string().filter((name) => name !== "__proto__"), fc.jsonValue());
-  fc.assert(fc.property(fc.oneof(item, fc.array(item)), fc.nat(2), (body, indent) => {
+  await fc.assert(fc.property(fc.oneof(item, fc.array(item)), fc.nat(2), (body, indent) => {
     fc.pre(![body].flat().some((each) => "data" in each || "result" in each));
     const text = JSON.stringify(body, null, indent);
     assertEquals(parseBody(bytesOf(`\uFEFF${text}`)), JSON.parse(text));

@@ -40,7 +40,7 @@ interface Match {
   readonly url?: string;
   route?: Route | undefined;
   params?: Record<string, string>;
-  query?: Record<string, string[]>;
+  query?: Record<string, string[] | undefined>;
   /** The query parameters after validation by the route's schema; absent until then. */
   checked?: object;
   /** Produces the response for a path that needs no authentication. */

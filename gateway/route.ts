@@ -120,7 +120,10 @@ export function integer<Schema extends z.ZodType>(schema: Schema) {
 }
 
 /** Validates the query of a request. @throws {Problem} */
-export function queryOf({ query }: Route, lists: Readonly<Record<string, string[]>>): object {
+export function queryOf(
+  { query }: Route,
+  lists: Readonly<Record<string, string[] | undefined>>,
+): object {
   const given: Record<string, unknown> = {};
   for (const name in lists) {
     const schema = (query as unknown as z.ZodObject).shape[name];

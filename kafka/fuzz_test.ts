@@ -12,7 +12,10 @@ import { crc32c } from "./records/crc32c.ts";
 import { BATCHES, COMPRESSED } from "./testing/samples_fixture.ts";
 
 /** Runs `decode` on copies of the samples with overwritten bytes, some of them truncated. */
-function fuzz(samples: Uint8Array[], decode: (bytes: Uint8Array, index: number) => unknown): void {
+async function fuzz(
+  samples: Uint8Array[],
+  decode: (bytes: Uint8Array, index: number) => unknown,
+): Promise<void> {
   const byte = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 0x7f, 0x80, 0xff));
   const edits = fc.array(fc.tuple(fc.nat(), byte, fc.constantFrom(1, 1, 1, 4, 11)), {
     maxLength: 3,
@@ -28,21 +31,23 @@ function fuzz(samples: Uint8Array[], decode: (bytes: Uint8Array, index: number) 
       if (!(error instanceof KafkaError)) throw error;
     }
   });
-  fc.assert(property, { numRuns: 4000 });
+  await fc.assert(property, { numRuns: 4000 });
 }
 
-Deno.test(`K1: corrupt requests decode or fail cleanly, TEST_SEED=${TEST_SEED}`, () => {
-  const frames = APIS.flatMap(({ name, request, minVersion, maxVersion }) =>
-    [minVersion, maxVersion].flatMap((version) =>
-      fc.sample(anyBody(request, version), { numRuns: 3 })
-        .map((body) => encodeRequest(name, version, 1, "app", body).subarray(4))
-    )
-  );
-  fuzz(frames, decodeRequest);
+Deno.test(`K1: corrupt requests decode or fail cleanly, TEST_SEED=${TEST_SEED}`, async () => {
+  const frames: Uint8Array[] = [];
+  for (const { name, request, minVersion, maxVersion } of APIS) {
+    for (const version of [minVersion, maxVersion]) {
+      for (const body of await fc.sample(anyBody(request, version), { numRuns: 3 })) {
+        frames.push(encodeRequest(name, version, 1, "app", body).subarray(4));
+      }
+    }
+  }
+  await fuzz(frames, decodeRequest);
 });
 
-Deno.test(`K1: corrupt batches decode or fail cleanly, TEST_SEED=${TEST_SEED}`, () => {
-  fuzz(BATCHES, (bytes) => {
+Deno.test(`K1: corrupt batches decode or fail cleanly, TEST_SEED=${TEST_SEED}`, async () => {
+  await fuzz(BATCHES, (bytes) => {
     if (bytes.length >= AT.records) {
       const view = new DataView(bytes.buffer);
       view.setUint32(AT.crc, crc32c(view, AT.attributes, bytes.length));
@@ -51,8 +56,8 @@ Deno.test(`K1: corrupt batches decode or fail cleanly, TEST_SEED=${TEST_SEED}`, 
   });
 });
 
-Deno.test(`K1: corrupt compressed data decodes or fails cleanly, TEST_SEED=${TEST_SEED}`, () => {
-  fuzz(
+Deno.test(`K1: corrupt compressed data decodes or fails cleanly, TEST_SEED=${TEST_SEED}`, async () => {
+  await fuzz(
     COMPRESSED.map(({ bytes }) => bytes),
     (bytes, index) => decompress(COMPRESSED[index]!.codec, bytes, { remainingBytes: 100_000 }),
   );

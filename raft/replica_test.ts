@@ -163,7 +163,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   assertEquals(new Set(after), new Set([12]));
 });
 
-Deno.test("raft bug 33: a follower that caught up takes the same snapshot as the leader", () => {
+Deno.test("raft bug 33: a follower that caught up takes the same snapshot as the leader", async () => {
   const key = fc.constantFrom("a", "b", "é", "\uFF5E", "\u{1F600}");
   const command: fc.Arbitrary<KeyValueCommand> = fc.oneof(
     fc.tuple(key, fc.string()).map(([key, value]) => put(key, value)),
@@ -177,7 +177,7 @@ Deno.test("raft bug 33: a follower that caught up takes the same snapshot as the
     /** The id of the follower to stop in this step; 0 for none. */
     turn: fc.constantFrom(0, 0, 0, 2, 3),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 30, maxLength: 80 }), (steps) => {
       const group = new ReplicaGroup(machines(3), EVERY_TEN);
       const leader = group.elect(1);

@@ -16,7 +16,7 @@ function passes(check: () => unknown) {
   }
 }
 
-Deno.test("the scanner and JSON.parse accept the same texts", () => {
+Deno.test("the scanner and JSON.parse accept the same texts", async () => {
   const token = fc.constantFrom(
     ...'[]{}:,"\\ \n\t\0-+.eE019ué',
     ...["true", "false", "null", '"a"', "\\u00e9", "\\u00g9", "\\n", "\\x", '"a":', "1.5"],
@@ -28,7 +28,7 @@ Deno.test("the scanner and JSON.parse accept the same texts", () => {
     },
   );
   const texts = fc.oneof(damaged, fc.array(token, { maxLength: 6 }).map((all) => all.join("")));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       assertEquals(passes(() => checkJson(bytesOf(text))), passes(() => JSON.parse(text)));
     }),
@@ -36,8 +36,8 @@ Deno.test("the scanner and JSON.parse accept the same texts", () => {
   );
 });
 
-Deno.test("compact removes the white space between tokens, and nothing else", () => {
-  fc.assert(fc.property(fc.jsonValue(), fc.constantFrom("", " ", "\t\r"), (value, indent) => {
+Deno.test("compact removes the white space between tokens, and nothing else", async () => {
+  await fc.assert(fc.property(fc.jsonValue(), fc.constantFrom("", " ", "\t\r"), (value, indent) => {
     const scanner = new JsonScanner(bytesOf(` ${JSON.stringify(value, null, indent)} `));
     assertEquals(new TextDecoder().decode(scanner.compact()), JSON.stringify(value));
   }));

@@ -45,17 +45,19 @@ const append: fc.Arbitrary<Append> = fc.oneof(
     .map((text): Append => [(out) => out.utf8(text), new TextEncoder().encode(text)]),
 );
 
-Deno.test("any sequence of appends encodes correctly from any initial size", () => {
-  fc.assert(fc.property(fc.array(append), fc.integer({ min: 1, max: 64 }), (appends, initial) => {
-    const out = new ByteWriter(initial);
-    let hex = "";
-    for (const [write, bytes] of appends) {
-      write(out);
-      hex += bytes.toHex();
-    }
-    assertEquals([out.length, out.written().toHex()], [hex.length / 2, hex]);
-    assert(out.length <= out.buffer.length);
-  }));
+Deno.test("any sequence of appends encodes correctly from any initial size", async () => {
+  await fc.assert(
+    fc.property(fc.array(append), fc.integer({ min: 1, max: 64 }), (appends, initial) => {
+      const out = new ByteWriter(initial);
+      let hex = "";
+      for (const [write, bytes] of appends) {
+        write(out);
+        hex += bytes.toHex();
+      }
+      assertEquals([out.length, out.written().toHex()], [hex.length / 2, hex]);
+      assert(out.length <= out.buffer.length);
+    }),
+  );
 });
 
 Deno.test("a buffer that grows at least doubles, so that appending stays cheap", () => {

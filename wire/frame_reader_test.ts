@@ -64,8 +64,8 @@ const options = fc.record({
   maxBufferBytes: fc.constantFrom(1, 4096, 65536),
 });
 
-Deno.test("frames are reassembled intact from any chunking", () => {
-  fc.assert(
+Deno.test("frames are reassembled intact from any chunking", async () => {
+  await fc.assert(
     fc.property(framesArbitrary, cuts, options, (frames, lengths, bounds) => {
       const reader = new FrameReader(bounds);
       const bytes = encode(frames);
@@ -86,8 +86,8 @@ Deno.test("frames are reassembled intact from any chunking", () => {
   );
 });
 
-Deno.test("payload views stay valid until the next call of `space` (W3)", () => {
-  fc.assert(
+Deno.test("payload views stay valid until the next call of `space` (W3)", async () => {
+  await fc.assert(
     fc.property(framesArbitrary, cuts, (frames, lengths) => {
       const reader = new FrameReader();
       const bytes = encode(frames);
@@ -104,8 +104,8 @@ Deno.test("payload views stay valid until the next call of `space` (W3)", () => 
   );
 });
 
-Deno.test("payload views survive later reads once `FrameReader.keep` is called (W3)", () => {
-  fc.assert(
+Deno.test("payload views survive later reads once `FrameReader.keep` is called (W3)", async () => {
+  await fc.assert(
     fc.property(
       framesArbitrary,
       cuts,

@@ -40,15 +40,15 @@ const widths = fc.oneof(
   fc.constantFrom(2, 2 ** 20 - 1, 2 ** 20, 2 ** 20 + 1, 2 ** 31, 2 ** 32 - 1),
 );
 
-Deno.test("the hash and finalizer match the reference for any key", () => {
-  fc.assert(
+Deno.test("the hash and finalizer match the reference for any key", async () => {
+  await fc.assert(
     fc.property(keys, (key) => {
       assertEquals(fnv1a64(key), referenceHash(key));
       assertEquals(finalize(fnv1a64(key)), referenceFinalize(referenceHash(key)));
     }),
     { numRuns: 1000 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: MASK }), (value) => {
       assertEquals(finalize(value), referenceFinalize(value));
     }),
@@ -56,8 +56,8 @@ Deno.test("the hash and finalizer match the reference for any key", () => {
   );
 });
 
-Deno.test("routing matches the reference for any key and shard count", () => {
-  fc.assert(
+Deno.test("routing matches the reference for any key and shard count", async () => {
+  await fc.assert(
     fc.property(keys, widths, (key, shards) => {
       const hash = referenceFinalize(referenceHash(key));
       assertEquals(shardForKey(key, shards), Number(hash % BigInt(shards)));

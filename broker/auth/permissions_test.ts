@@ -83,10 +83,10 @@ Deno.test("cached permission checks equal computed ones, also beyond the cache's
   ]);
 });
 
-Deno.test("the matcher agrees with the reference matcher", () => {
+Deno.test("the matcher agrees with the reference matcher", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "b", "/"), maxLength: 8 });
   const pattern = fc.string({ unit: fc.constantFrom("a", "b", "/", "*"), maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, text, (glob, object) => {
       fc.pre(glob.includes("*"));
       assertEquals(

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Ring } from "./ring.ts";
 
-Deno.test("a ring behaves as an array under random operations", () => {
+Deno.test("a ring behaves as an array under random operations", async () => {
   const operations = fc.array(
     fc.oneof(
       fc.integer({ min: 0, max: 1000 }).map((value) => ({ kind: "push" as const, value })),
@@ -17,7 +17,7 @@ Deno.test("a ring behaves as an array under random operations", () => {
     ),
     { maxLength: 200, size: "max" },
   );
-  fc.assert(fc.property(operations, (steps) => {
+  await fc.assert(fc.property(operations, (steps) => {
     const ring = new Ring<number>();
     const model: number[] = [];
     for (const { kind, value } of steps) {

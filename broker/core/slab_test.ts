@@ -4,12 +4,12 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Slab } from "./slab.ts";
 
-Deno.test("slab allocations are zeroed, have the requested size, and never overlap", () => {
+Deno.test("slab allocations are zeroed, have the requested size, and never overlap", async () => {
   const sizes = fc.array(
     fc.oneof(fc.integer({ min: 1, max: 600 }), fc.integer({ min: 1, max: 80_000 })),
     { maxLength: 60, size: "max" },
   );
-  fc.assert(fc.property(sizes, (wanted) => {
+  await fc.assert(fc.property(sizes, (wanted) => {
     const slab = new Slab();
     const views = wanted.map((bytes, at) => {
       const view = slab.allocate(bytes);

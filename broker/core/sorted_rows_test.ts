@@ -9,10 +9,10 @@ type Row = readonly [number, number];
 const step = fc.tuple(fc.nat(9), fc.nat(40), fc.nat(3), fc.nat(12));
 
 for (const keyWidth of [1, 2] as const) {
-  Deno.test(`rows with ${keyWidth} key columns behave as a sorted array`, () => {
+  Deno.test(`rows with ${keyWidth} key columns behave as a sorted array`, async () => {
     const compare = (one: Row, other: Row) =>
       one[0] - other[0] || (keyWidth - 1) * (one[1] - other[1]);
-    fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
+    await fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
       const rows = new SortedRows<Row>(2, keyWidth, 4);
       let model: Row[] = [];
       for (const [kind, key, second, skip] of steps) {
@@ -45,13 +45,13 @@ for (const keyWidth of [1, 2] as const) {
   });
 }
 
-Deno.test("a scattered set of offsets stays right while it is emptied from its front", () => {
-  fc.assert(
-    fc.property(fc.infiniteStream(fc.nat(3)), (choices) => {
+Deno.test("a scattered set of offsets stays right while it is emptied from its front", async () => {
+  await fc.assert(
+    fc.property(fc.iterator(fc.nat(3), { minLength: Infinity }), (choices) => {
       const model = Array.from({ length: 300 }, (_, at) => 2 * at);
       const set = OffsetSet.of(model.map((at) => [at, at + 1]));
       while (model.length > 0) {
-        const [offset] = model.splice(choices.next().value % model.length, 1);
+        const [offset] = model.splice(choices.next().value! % model.length, 1);
         set.delete(offset!);
         const lastEnd = (model.findLast((at) => at < offset!) ?? -1) + 1;
         assertEquals([set.first, set.size, set.lastEnd(offset!)], [

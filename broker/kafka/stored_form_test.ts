@@ -26,8 +26,8 @@ function fetched(payloads: Uint8Array[], blocks: Uint8Array[]) {
   return decodeFetched(out.finish());
 }
 
-Deno.test("keys, headers, timestamps and nulls come back as they were sent", () => {
-  fc.assert(fc.property(fc.array(record, { minLength: 1 }), (records) => {
+Deno.test("keys, headers, timestamps and nulls come back as they were sent", async () => {
+  await fc.assert(fc.property(fc.array(record, { minLength: 1 }), (records) => {
     const { body, blocks, count } = toRecordBatch(records);
     const each = recordsAt(blocks!, 0, count);
     assertEquals(

@@ -147,7 +147,7 @@ Deno.test("every read gets one turn, and all memory comes back", async () => {
   const sizes = fc.integer({ min: 64 * 1024, max: 2 * MIB });
   const plan = fc.record({ at: fc.nat(2), bytes: sizes, fits: fc.option(fc.boolean()) });
   await fc.assert(
-    fc.asyncProperty(fc.array(plan, { maxLength: 20 }), async (plans) => {
+    fc.property(fc.array(plan, { maxLength: 20 }), async (plans) => {
       using _clock = new VirtualClock();
       const memory = memoryOf(2);
       const accounts = [new SendAccount(), new SendAccount(), new SendAccount()];

@@ -29,10 +29,10 @@ function frame(message: Message): Uint8Array {
   return out.take();
 }
 
-Deno.test("the fast path encodes cache requests byte for byte like the general codec", () => {
+Deno.test("the fast path encodes cache requests byte for byte like the general codec", async () => {
   const value = fc.uint8Array({ maxLength: 64 });
   const ttl = fc.option(fc.nat());
-  fc.assert(
+  await fc.assert(
     fc.property(names, text, id, value, ttl, ([tenant_id, namespace, cache], key, n, bytes, ms) => {
       const pieces = new CachePieces(tenant_id, namespace, cache);
       const scope = { tenant_id, namespace, cache, key };
@@ -50,9 +50,9 @@ Deno.test("the fast path encodes cache requests byte for byte like the general c
   );
 });
 
-Deno.test("the fast path decodes responses exactly as the general codec does", () => {
+Deno.test("the fast path decodes responses exactly as the general codec does", async () => {
   const value = fc.option(fc.uint8Array({ maxLength: 200 }));
-  fc.assert(
+  await fc.assert(
     fc.property(names, text, id, value, ([tenant_id, namespace, cache], key, n, bytes) => {
       const pieces = new CachePieces(tenant_id, namespace, cache);
       const request = new ByteWriter();
@@ -80,8 +80,8 @@ Deno.test("the fast path decodes responses exactly as the general codec does", (
   );
 });
 
-Deno.test("a get can ask for its value without base64, and that response is decoded", () => {
-  fc.assert(fc.property(text, id, fc.uint8Array(), (key, n, bytes) => {
+Deno.test("a get can ask for its value without base64, and that response is decoded", async () => {
+  await fc.assert(fc.property(text, id, fc.uint8Array(), (key, n, bytes) => {
     const out = new ByteWriter();
     appendKeyRequest(out, new CachePieces("t", "n", "c").get, key, n, true);
     const { payload } = decodeFrame(out.take());

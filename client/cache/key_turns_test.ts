@@ -121,12 +121,12 @@ function simulate(all: Call[], rule: Rule, pick: (count: number) => number) {
 }
 
 for (const rule of ["none", "refuses", "late"] as const) {
-  Deno.test(`reads see the latest earlier write, with any delays and refusals (${rule})`, () => {
-    const choices = fc.infiniteStream(fc.noBias(fc.nat()));
-    fc.assert(
+  Deno.test(`reads see the latest earlier write, with any delays and refusals (${rule})`, async () => {
+    const choices = fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity });
+    await fc.assert(
       fc.property(fc.array(calls, { maxLength: 40, size: "max" }), choices, (made, choices) => {
         const all: Call[] = made.map((call, number) => ({ ...call, number }));
-        const values = simulate(all, rule, (count) => choices.next().value % count);
+        const values = simulate(all, rule, (count) => choices.next().value! % count);
         const expected = new Map<string, number>();
         for (const call of all) {
           if (call.hasFailed) assertEquals(rule, "late");

@@ -31,12 +31,14 @@ function decide(error: FelixError, more: Partial<FailedAttempt> = {}): RetryDeci
 
 const write = { idempotent: false };
 
-Deno.test("the backoff is uniform between zero and a ceiling that doubles", () => {
-  fc.assert(fc.property(fc.nat(40), fc.double({ min: 0, max: 0.999, noNaN: true }), (n, random) => {
-    const delay = backoffDelayMs(policy, n, random);
-    const ceiling = Math.min(2000, 200 * 2 ** n);
-    assertEquals(delay, random * ceiling);
-  }));
+Deno.test("the backoff is uniform between zero and a ceiling that doubles", async () => {
+  await fc.assert(
+    fc.property(fc.nat(40), fc.double({ min: 0, max: 0.999, noNaN: true }), (n, random) => {
+      const delay = backoffDelayMs(policy, n, random);
+      const ceiling = Math.min(2000, 200 * 2 ** n);
+      assertEquals(delay, random * ceiling);
+    }),
+  );
   assertEquals(backoffDelayMs(policy, 0, 0), 0);
   assert(backoffDelayMs(policy, 0, 0.999) < 200);
 });

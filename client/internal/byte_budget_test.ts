@@ -51,9 +51,10 @@ Deno.test("cancelling a waiter for the byte budget unblocks the next one", () =>
   assertEquals(order, [2]);
 });
 
-Deno.test("waiters get the byte budget in order; only a lone frame may exceed it", () => {
+Deno.test("waiters get the byte budget in order; only a lone frame may exceed it", async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 60 });
-  fc.assert(fc.property(sizes, fc.infiniteStream(fc.nat(100)), (bytes, picks) => {
+  const choices = fc.iterator(fc.nat(100), { minLength: Infinity });
+  await fc.assert(fc.property(sizes, choices, (bytes, picks) => {
     const budget = new ByteBudget(200);
     const order: number[] = [];
     const waiters = bytes.map((size, index) => new Waiter(size, order, index));
@@ -66,7 +67,7 @@ Deno.test("waiters get the byte budget in order; only a lone frame may exceed it
     };
     check();
     while (held.length > 0) {
-      const at = picks.next().value! % held.length;
+      const at = picks.next().value!! % held.length;
       const [index] = held.splice(at, 1);
       const before = order.length;
       budget.release(bytes[index!]!);

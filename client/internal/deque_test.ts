@@ -4,14 +4,14 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Deque } from "./deque.ts";
 
-Deno.test("a deque behaves like an array", () => {
+Deno.test("a deque behaves like an array", async () => {
   const step = fc.oneof(
     fc.record({ do: fc.constant("push" as const), value: fc.nat(50) }),
     fc.record({ do: fc.constant("shift" as const) }),
     fc.record({ do: fc.constant("remove" as const), value: fc.nat(50) }),
     fc.record({ do: fc.constant("takeAll" as const) }),
   );
-  fc.assert(fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
     const deque = new Deque<number>();
     let model: number[] = [];
     for (const one of steps) {

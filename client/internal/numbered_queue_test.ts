@@ -14,8 +14,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.constant<Step>({ all: true }) },
 );
 
-Deno.test("a numbered queue behaves like a map keyed by number", () => {
-  fc.assert(
+Deno.test("a numbered queue behaves like a map keyed by number", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 5000, size: "max" }), (steps) => {
       const queue = new NumberedQueue<string>();
       const model = new Map<number, string>();

@@ -4,8 +4,8 @@ import { assertEquals, assertLessOrEqual } from "@std/assert";
 import fc from "fast-check";
 import { ValueSlab } from "./value_slab.ts";
 
-Deno.test("value slab: copied values stay intact and share buffers of at most 8 KiB", () => {
-  fc.assert(fc.property(fc.array(fc.nat(2000)), (sizes) => {
+Deno.test("value slab: copied values stay intact and share buffers of at most 8 KiB", async () => {
+  await fc.assert(fc.property(fc.array(fc.nat(2000)), (sizes) => {
     const slab = new ValueSlab();
     const copies = sizes.map((size, mark) => slab.copy(new Uint8Array(size).fill(mark)));
     copies.forEach((copy, mark) => {

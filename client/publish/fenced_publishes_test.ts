@@ -54,7 +54,7 @@ test("whatever is refused or lost, calls are stored at most once and in call ord
     isAcked: fc.constantFrom(true, true, true, false),
   });
   const calls = fc.array(call, { maxLength: 40, size: "max" });
-  await fc.assert(fc.asyncProperty(fates, calls, async (fates, calls) => {
+  await fc.assert(fc.property(fates, calls, async (fates, calls) => {
     let seen = 0;
     await using broker = await fencing(() => fates[seen++] ?? "store", 20);
     await using client = await connectTo(broker, { reconnect: {} });

@@ -23,10 +23,10 @@ function ofMessage(message: Message): PublishAnswer {
   return readAnswer(flags, payload, "h:1");
 }
 
-Deno.test("successful acks are parsed with and without an offset", () => {
+Deno.test("successful acks are parsed with and without an offset", async () => {
   const offset = fc.option(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }));
   const id = fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER });
-  fc.assert(fc.property(id, offset, (n, at) => {
+  await fc.assert(fc.property(id, offset, (n, at) => {
     const ack = { requestId: BigInt(n), ...(at === null ? {} : { offset: at }) };
     assertEquals(ofAck(ack), { id: n, offset: at });
   }));

@@ -47,14 +47,14 @@ Deno.test("offsets above 2^53 are counted exactly", () => {
   assertEquals(gaps.see(base + 4n, 1, 0n).dropped, 1n);
 });
 
-Deno.test("every offset is counted as delivered, dropped or skipped", () => {
+Deno.test("every offset is counted as delivered, dropped or skipped", async () => {
   const step = fc.record({
     lost: fc.nat(3),
     skipped: fc.nat(2),
     count: fc.integer({ min: 1, max: 5 }),
     repeat: fc.nat(3),
   });
-  fc.assert(fc.property(fc.array(step, { minLength: 1 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { minLength: 1 }), (steps) => {
     const gaps = new GapDetector();
     gaps.see(0n, 1, 0n);
     let tail = 1n;

@@ -22,7 +22,7 @@ const WITH_NONCE: JobCodec = {
   decode: (bytes) => (JSON_CODEC.decode(bytes) as unknown[])[1],
 };
 
-Deno.test("a schema that leaves its own output alone is stable, with any codec", () => {
+Deno.test("a schema that leaves its own output alone is stable, with any codec", async () => {
   const parse = ({ data, at }: { data: unknown; at: string | Date }) => ({
     unit: "piece",
     at: new Date(at),
@@ -30,7 +30,7 @@ Deno.test("a schema that leaves its own output alone is stable, with any codec",
     describe: () => "a method",
     data,
   });
-  fc.assert(fc.property(fc.jsonValue(), fc.date({ noInvalidDate: true }), (data, at) => {
+  await fc.assert(fc.property(fc.jsonValue(), fc.date({ noInvalidDate: true }), (data, at) => {
     for (const codec of [JSON_CODEC, WITH_NONCE]) {
       assertEquals(examine(parse, { data, at }, codec), null);
     }

@@ -122,13 +122,13 @@ function reach(permissions: readonly Permission[]): Set<string> {
 const grants = fc.array(permissionText, { maxLength: 6 })
   .map((texts) => texts.flatMap((text) => parsePermission("t1", text) ?? []));
 
-Deno.test("narrowing never grants a permission that the caller lacks", () => {
+Deno.test("narrowing never grants a permission that the caller lacks", async () => {
   const hints = fc.tuple(
     optional(fc.constantFrom(...ACTIONS)),
     optional(objectText),
     optional(permissionText),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(grants, hints, (held, [requested, resources, permissions]) => {
       const narrowing: Narrowing = {
         ...(requested && { requested }),
@@ -146,8 +146,8 @@ Deno.test("narrowing never grants a permission that the caller lacks", () => {
   );
 });
 
-Deno.test("dropping redundant permissions does not change what a token allows", () => {
-  fc.assert(
+Deno.test("dropping redundant permissions does not change what a token allows", async () => {
+  await fc.assert(
     fc.property(grants, fc.nat(300), (held, budget) => {
       const fitted = fitPermissions(held, budget);
       if (fitted !== null) assertEquals(reach(fitted), reach(held));

@@ -29,9 +29,9 @@ function assertAvoided(cluster: Cluster, name: string): void {
   }
 }
 
-Deno.test("shards stay whole while every broker is drained and restarted in turn", () => {
+Deno.test("shards stay whole while every broker is drained and restarted in turn", async () => {
   const sizes = fc.integer({ min: 3, max: IDS.length });
-  fc.assert(fc.property(sizes, streams, fc.boolean(), (size, settings, awaitsDrain) => {
+  await fc.assert(fc.property(sizes, streams, fc.boolean(), (size, settings, awaitsDrain) => {
     const ids = IDS.slice(0, size);
     const cluster = new Cluster(ids);
     cluster.streams = settings.map((each, at) => streamOf(`s${at}`, { ...QUORUM, ...each }));

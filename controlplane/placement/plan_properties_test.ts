@@ -158,8 +158,8 @@ function settle(cluster: Cluster): void {
   assert(advance(cluster, 600), `no rest: ${JSON.stringify(plan(cluster.input()))}`);
 }
 
-Deno.test("plan: placement converges after any sequence of cluster changes", () => {
-  fc.assert(
+Deno.test("plan: placement converges after any sequence of cluster changes", async () => {
+  await fc.assert(
     fc.property(history, (given) => {
       const cluster = open(given);
       settle(cluster);
@@ -197,8 +197,8 @@ function openPlain(
 const leaders = (cluster: Cluster) =>
   new Map([...cluster.assignments].map(([text, { leader }]) => [text, leader]));
 
-Deno.test("plan: leaders are balanced; a join or leave moves only that broker's share", () => {
-  fc.assert(
+Deno.test("plan: leaders are balanced; a join or leave moves only that broker's share", async () => {
+  await fc.assert(
     fc.property(plain, (given) => {
       const cluster = openPlain(given);
       const total = cluster.assignments.size;

@@ -231,16 +231,15 @@ function checkRecovery(shard: Shard, replicaCount: number): void {
   assert(voters.length === replicaCount && !isMoving(current), `not whole: ${about}`);
 }
 
-Deno.test("placement: every later leader has each record that a majority acknowledged", () => {
+Deno.test("placement: every later leader has each record that a majority acknowledged", async () => {
   let opened = 0;
   let acknowledged = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(),
       fc.integer({ min: 3, max: 6 }),
       fc.integer({ min: 1, max: 5 }),
-      (...given) => {
-        const [seed, brokers, factor] = given;
+      (seed, brokers, factor) => {
         const shard = new Shard(dice(seed), brokers, factor);
         for (let ticks = 0; ticks < 200; ticks++) {
           shard.disturb();

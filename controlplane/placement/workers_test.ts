@@ -68,7 +68,7 @@ function settle(cluster: Cluster): void {
   assert(advance(cluster, 2000), `no rest: ${JSON.stringify(plan(cluster.input()))}`);
 }
 
-Deno.test("workers: no sequence of changes puts two voters of a shard on one machine", () => {
+Deno.test("workers: no sequence of changes puts two voters of a shard on one machine", async () => {
   const change = fc.record({
     what: fc.constantFrom("resize", "kill", "kill one", "drain", "wait", "move", "create"),
     at: fc.nat(4),
@@ -98,7 +98,7 @@ Deno.test("workers: no sequence of changes puts two voters of a shard on one mac
     }
     settle(cluster);
   });
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
 });
 
 /** Checks that only the wanted workers have replicas, and that each stream is spread over them. */
@@ -124,7 +124,7 @@ function checkSpread(cluster: Cluster, given: Layout, counts: readonly number[])
   }
 }
 
-Deno.test("workers: each stream's leaders stay spread when worker counts change", () => {
+Deno.test("workers: each stream's leaders stay spread when worker counts change", async () => {
   const after = fc.array(workers, { minLength: 4, maxLength: 4 });
   const property = fc.property(layout, after, (given, after) => {
     const cluster = settled(given);
@@ -134,7 +134,7 @@ Deno.test("workers: each stream's leaders stay spread when worker counts change"
     settle(cluster);
     checkSpread(cluster, given, counts);
   });
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
 });
 
 const THREE: Layout = {

@@ -23,10 +23,10 @@ Deno.test("a change feed's pages have no gaps, and a reader can detect missed ch
   assertEquals(page(99), [[], 25], "the feed is behind the reader: it began anew");
 });
 
-Deno.test("a feed reader that checks sequence numbers detects every missed change", () => {
+Deno.test("a feed reader that checks sequence numbers detects every missed change", async () => {
   const sizes = fc.tuple(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 7 }));
   const steps = fc.array(fc.oneof(fc.constant("read" as const), fc.nat(12)), { maxLength: 40 });
-  fc.assert(fc.property(sizes, steps, ([capacity, limit], run) => {
+  await fc.assert(fc.property(sizes, steps, ([capacity, limit], run) => {
     const feed = new Feed<{ seq: number }>(capacity);
     let [next, known] = [0, 0];
     for (const step of run) {

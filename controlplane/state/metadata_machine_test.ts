@@ -180,8 +180,8 @@ const command: fc.Arbitrary<(machine: TestMachine) => void> = fc.oneof(
   fc.constant((machine: TestMachine) => void machine.run({ op: "delete_tenant", tenant_id: "t2" })),
 );
 
-Deno.test("the same commands produce the same state, also across a snapshot", () => {
-  fc.assert(
+Deno.test("the same commands produce the same state, also across a snapshot", async () => {
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(60), (run, cut) => {
       const [one, other] = [TestMachine.withBasics(), TestMachine.withBasics()];
       run.forEach((apply, at) => {

@@ -40,7 +40,7 @@ const NODE_20 = ["node@20.20.2", "npm@10.8.2"];
 /** npm 12 does not run on Node 20. */
 const NPM_12 = ["node@24.24.0", "npm@12.2.3"];
 const OLDER_DENOS = ["2.7.14", "2.8.3"];
-const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0 zod@4.6.7";
+const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0 zod@4.7.3";
 
 /** The terminals of a user in one folder. */
 class Terminals implements AsyncDisposable {

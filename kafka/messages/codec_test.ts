@@ -24,7 +24,7 @@ function withoutPrefix(bytes: Uint8Array): Uint8Array {
 }
 
 for (const { name, minVersion, maxVersion, request, response } of APIS) {
-  Deno.test(`${name} round-trips in every version`, () => {
+  Deno.test(`${name} round-trips in every version`, async () => {
     for (let version = minVersion; version <= maxVersion; version++) {
       const property = fc.property(
         anyBody(request, version),
@@ -41,7 +41,7 @@ for (const { name, minVersion, maxVersion, request, response } of APIS) {
           });
         },
       );
-      fc.assert(property, { numRuns: 15 });
+      await fc.assert(property, { numRuns: 15 });
     }
   });
 }

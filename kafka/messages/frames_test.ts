@@ -5,9 +5,9 @@ import fc from "fast-check";
 import { decodeRequest, encodeRequest } from "./codec.ts";
 import { Frames } from "./frames.ts";
 
-Deno.test("request frames are reassembled however the input is split into chunks", () => {
+Deno.test("request frames are reassembled however the input is split into chunks", async () => {
   const bodies = fc.array(fc.uint8Array({ minLength: 1, maxLength: 200 }));
-  fc.assert(fc.property(bodies, fc.integer({ min: 1, max: 300 }), (bodies, step) => {
+  await fc.assert(fc.property(bodies, fc.integer({ min: 1, max: 300 }), (bodies, step) => {
     const input = Uint8Array.from(bodies.flatMap((body) => [0, 0, 0, body.length, ...body]));
     const frames = new Frames();
     for (let at = 0; at < input.length; at += step) frames.push(input.slice(at, at + step), 200);
@@ -22,10 +22,10 @@ Deno.test("an invalid frame length is reported before the frame's body arrives",
   assertEquals(new Frames().push(new Uint8Array(4), 255), 0);
 });
 
-Deno.test("a Produce above the frame limit loses only the batches that do not fit", () => {
+Deno.test("a Produce above the frame limit loses only the batches that do not fit", async () => {
   const sizes = fc.array(fc.integer({ min: 0, max: 50 }), { maxLength: 2 });
   const [versions, steps] = [fc.integer({ min: 0, max: 9 }), fc.integer({ min: 1, max: 9000 })];
-  fc.assert(fc.property(sizes, sizes, versions, steps, (before, after, version, step) => {
+  await fc.assert(fc.property(sizes, sizes, versions, steps, (before, after, version, step) => {
     const request = (large: Uint8Array | null) => {
       const small = (size: number) => new Uint8Array(size).fill(size);
       const topicData = [[...before.map(small), large], after.map(small)].map((batches, at) => (

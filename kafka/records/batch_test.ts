@@ -97,7 +97,7 @@ Deno.test("K2: decoded records and headers count against the memory budget", () 
   assertEquals(budget.remainingBytes, 0);
 });
 
-Deno.test("fetched records round-trip with any gaps, timestamps and batch size", () => {
+Deno.test("fetched records round-trip with any gaps, timestamps and batch size", async () => {
   const bytes = fc.uint8Array({ maxLength: 200, size: "max" });
   const record = fc.record({
     gap: fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 2 ** 31 - 1 })),
@@ -106,7 +106,7 @@ Deno.test("fetched records round-trip with any gaps, timestamps and batch size",
     value: fc.option(bytes),
     headers: fc.array(fc.tuple(bytes, fc.option(bytes)).map(([name, value]) => ({ name, value }))),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), fc.nat(5000), fc.nat(50_000), (drawn, hint, batchBytes) => {
       let offset = -1;
       const records = drawn.map(({ gap, ...rest }) => ({ ...rest, offset: offset += gap }));

@@ -34,7 +34,7 @@ Deno.test("envelope: setting a command's timestamp changes none of its other fie
   assertEquals(sealed.toHex(), GOLDEN);
 });
 
-Deno.test("envelope: round-trips, also at an offset in a buffer", () => {
+Deno.test("envelope: round-trips, also at an offset in a buffer", async () => {
   const number = fc.maxSafeNat();
   const plain = { noNullPrototype: true };
   const envelopes = fc.record({
@@ -46,7 +46,7 @@ Deno.test("envelope: round-trips, also at an offset in a buffer", () => {
     nowMs: number,
     command: fc.uint8Array({ maxLength: 20 }),
   }, plain);
-  fc.assert(fc.property(envelopes, (envelope) => {
+  await fc.assert(fc.property(envelopes, (envelope) => {
     const sealed = sealEnvelope(envelope);
     const buffer = new Uint8Array(sealed.length + 10);
     buffer.set(sealed, 3);

@@ -102,10 +102,10 @@ Deno.test("key-value machine: keys are saved in the order of their UTF-8 bytes",
   assertEquals(saved(machine), keys.map((key) => `${JSON.stringify([key, "\n"])}\n`).join(""));
 });
 
-Deno.test("key-value machine: the saved state depends only on the contents", () => {
+Deno.test("key-value machine: the saved state depends only on the contents", async () => {
   const text = fc.string({ unit: "binary", maxLength: 3 });
   const rows = fc.uniqueArray(fc.tuple(text, text), { selector: ([key]) => key });
-  fc.assert(fc.property(rows, fc.array(text), fc.nat(), (retained, removed, turn) => {
+  await fc.assert(fc.property(rows, fc.array(text), fc.nat(), (retained, removed, turn) => {
     const one = new KeyValueMachine();
     for (const [key, value] of retained) apply(one, { op: "put", key, value });
     const other = new KeyValueMachine();

@@ -86,7 +86,7 @@ Deno.test("replicated state: the saved form matches its reference bytes", () => 
   assertEquals(text, `\0\0\0${String.fromCharCode(own.length)}${own}["a","1"]\n`);
 });
 
-Deno.test("replicated state: a save and restore at any point changes nothing", () => {
+Deno.test("replicated state: a save and restore at any point changes nothing", async () => {
   const commands = fc.array(
     fc.record({
       sequence: fc.integer({ min: 1, max: 12 }),
@@ -98,7 +98,7 @@ Deno.test("replicated state: a save and restore at any point changes nothing", (
     }),
     { maxLength: 60 },
   );
-  fc.assert(fc.property(commands, fc.nat(60), (steps, restart) => {
+  await fc.assert(fc.property(commands, fc.nat(60), (steps, restart) => {
     const one = new ReplicatedState(new KeyValueMachine());
     let other = new ReplicatedState(new KeyValueMachine());
     for (const [at, { sequence, start, done, nowMs, key, value }] of steps.entries()) {

@@ -66,14 +66,14 @@ Deno.test("sessions: the 256 most recently active clients are retained", () => {
   }
 });
 
-Deno.test("sessions: the table is deterministic across save and restore", () => {
+Deno.test("sessions: the table is deterministic across save and restore", async () => {
   const step = fc.record({
     start: fc.integer({ min: 1, max: 300 }),
     sequence: fc.integer({ min: 1, max: 9 }),
     done: fc.nat(9),
     restart: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 300, maxLength: 900 }), (steps) => {
       const one = new Sessions();
       let other = new Sessions();

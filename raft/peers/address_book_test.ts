@@ -18,9 +18,9 @@ function messageFrom(from: number, content: Content): Message {
   return { ...content, from, to: 100, term: 1 };
 }
 
-Deno.test("the settings override the membership, which overrides what was learned", () => {
+Deno.test("the settings override the membership, which overrides what was learned", async () => {
   const ids = fc.subarray([1, 2, 3, 4]);
-  fc.assert(fc.property(ids, ids, ids, (listed, recorded, heard) => {
+  await fc.assert(fc.property(ids, ids, ids, (listed, recorded, heard) => {
     const book = new AddressBook(listed.map((id) => ({ id, address: "listed:1" })));
     const learners = recorded.map((id) => ({ id, address: "recorded:1" }));
     for (const id of heard) book.learn(messageFrom(id, VOTE), "heard:1");

@@ -99,8 +99,8 @@ function tryDecode(bytes: Uint8Array): void {
 }
 
 for (const [kind, content] of Object.entries(CONTENTS)) {
-  Deno.test(`a ${kind} round-trips`, () => {
-    fc.assert(fc.property(messageOf(content), (message) => {
+  Deno.test(`a ${kind} round-trips`, async () => {
+    await fc.assert(fc.property(messageOf(content), (message) => {
       assertEquals(decodeMessage(encode(message)), message);
     }));
   });
@@ -144,8 +144,8 @@ Deno.test("a vote request encodes to its reference bytes", () => {
   assertEquals(encode(vote).toHex(), `000000000300000001001fffffffffffff01${u64(7)}${u64(6)}00`);
 });
 
-Deno.test("a truncated message or trailing bytes are rejected", () => {
-  fc.assert(fc.property(anyMessage, (message) => {
+Deno.test("a truncated message or trailing bytes are rejected", async () => {
+  await fc.assert(fc.property(anyMessage, (message) => {
     const bytes = encode(message);
     for (let end = 0; end < bytes.length; end++) {
       assertThrows(() => decodeMessage(bytes.subarray(0, end)), RaftError);
@@ -154,8 +154,8 @@ Deno.test("a truncated message or trailing bytes are rejected", () => {
   }));
 });
 
-Deno.test("corrupted and random bytes either decode or throw RaftError", () => {
-  fc.assert(fc.property(anyMessage, fc.integer({ min: 1, max: 255 }), (message, flip) => {
+Deno.test("corrupted and random bytes either decode or throw RaftError", async () => {
+  await fc.assert(fc.property(anyMessage, fc.integer({ min: 1, max: 255 }), (message, flip) => {
     const bytes = encode(message);
     for (let at = 0; at < bytes.length; at++) {
       bytes[at]! ^= flip;
@@ -163,7 +163,7 @@ Deno.test("corrupted and random bytes either decode or throw RaftError", () => {
       bytes[at]! ^= flip;
     }
   }));
-  fc.assert(fc.property(fc.integer({ min: 0, max: 9 }), fc.uint8Array(), (kind, bytes) => {
+  await fc.assert(fc.property(fc.integer({ min: 0, max: 9 }), fc.uint8Array(), (kind, bytes) => {
     tryDecode(new Uint8Array([kind, ...bytes]));
   }));
 });

@@ -40,8 +40,8 @@ Deno.test("a snapshot file encodes to its reference bytes", () => {
   assertEquals(snapshotBody(snapshot), ascii("state"));
 });
 
-Deno.test("snapshot file: round-trips, also at an offset in a buffer", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(9), (body, before) => {
+Deno.test("snapshot file: round-trips, also at an offset in a buffer", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(9), (body, before) => {
     const { bytes } = encodeSnapshot(POSITION, CONFIGURATION, body);
     const buffer = new Uint8Array(before + bytes.length + 5).fill(0xFF);
     buffer.set(bytes, before);

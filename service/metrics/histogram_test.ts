@@ -13,12 +13,12 @@ Deno.test("the bucket edges are those of the specification", () => {
 });
 
 for (const bounds of [MILLISECOND_BOUNDS, SECOND_BOUNDS, COUNT_BOUNDS, [1], [3, 4]]) {
-  Deno.test(`a value lands in the first bucket that holds it: ${bounds[0]}...`, () => {
+  Deno.test(`a value lands in the first bucket that holds it: ${bounds[0]}...`, async () => {
     const value = fc.oneof(
       fc.double({ min: -1, max: bounds.at(-1)! * 3, noNaN: true }),
       fc.constantFrom(...bounds, ...bounds.map((bound) => bound * 1.0000001), 0, Infinity),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(value, (observed) => {
         const histogram = new Histogram(bounds);
         histogram.observe(observed);

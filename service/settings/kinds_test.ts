@@ -40,10 +40,12 @@ Deno.test("addresses round-trip through parsing and formatting", () => {
   }
 });
 
-Deno.test("setting parsers never throw, and describe invalid input in one line", () => {
+Deno.test("setting parsers never throw, and describe invalid input in one line", async () => {
   const kinds = [BYTES_OR_ZERO, BOOLEAN, ADDRESS, HOST_PORT, PATH, URLS, LOG_FILTER, choice("a")];
-  fc.assert(fc.property(fc.string({ unit: "binary" }), fc.constantFrom(...kinds), (text, kind) => {
-    const parsed = kind.parse(text, true);
-    if ("problem" in parsed) assertEquals(parsed.problem.includes("\n"), false);
-  }));
+  await fc.assert(
+    fc.property(fc.string({ unit: "binary" }), fc.constantFrom(...kinds), (text, kind) => {
+      const parsed = kind.parse(text, true);
+      if ("problem" in parsed) assertEquals(parsed.problem.includes("\n"), false);
+    }),
+  );
 });

@@ -18,10 +18,10 @@ Deno.test("Kubernetes service variables are not reported as unknown", () => {
   assertEquals(unknownVariables(env).map(({ name }) => name), ["FELIX_BROKER_POTR"]);
 });
 
-Deno.test("`editDistance` is exact for distances up to the given limit", () => {
+Deno.test("`editDistance` is exact for distances up to the given limit", async () => {
   assertEquals(editDistance("kitten", "sitting", 3), 3);
   assertEquals(editDistance("kitten", "sitting", 2) > 2, true);
-  fc.assert(fc.property(fc.string({ maxLength: 8 }), fc.string({ maxLength: 8 }), (a, b) => {
+  await fc.assert(fc.property(fc.string({ maxLength: 8 }), fc.string({ maxLength: 8 }), (a, b) => {
     const distance = editDistance(a, b, 20);
     assertEquals(distance, editDistance(b, a, 20));
     assertEquals(distance === 0, a === b);

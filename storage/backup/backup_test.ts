@@ -56,7 +56,7 @@ Deno.test("a log is restored exactly, however its bytes are chunked", async () =
   const records = fc.array(record, { minLength: 1, maxLength: 20 });
   const sizes = fc.integer({ min: 1, max: 5000 });
   await fc.assert(
-    fc.asyncProperty(records, sizes, sizes, fc.nat(), async (all, pageBytes, chunkBytes, skip) => {
+    fc.property(records, sizes, sizes, fc.nat(), async (all, pageBytes, chunkBytes, skip) => {
       const source = await filled(0);
       for (const each of all) await source.append([each]);
       const bytes = await bytesOf(source.snapshot(), pageBytes);

@@ -14,9 +14,9 @@ Deno.test("an encoded ballot matches the reference bytes", () => {
   );
 });
 
-Deno.test("a ballot round-trips", () => {
+Deno.test("a ballot round-trips", async () => {
   const name = fc.option(fc.string({ minLength: 1, unit: "grapheme" }), { nil: null });
-  fc.assert(fc.property(fc.maxSafeNat(), name, fc.boolean(), (generation, leader, holds) => {
+  await fc.assert(fc.property(fc.maxSafeNat(), name, fc.boolean(), (generation, leader, holds) => {
     const ballot = { generation, leader, holds };
     assertEquals(decodeBallot(encodeBallot(ballot)), ballot);
   }));

@@ -41,8 +41,8 @@ Deno.test("encoded cache records match the reference bytes", () => {
   }
 });
 
-Deno.test("a cache record round-trips", () => {
-  fc.assert(fc.property(records, (record) => {
+Deno.test("a cache record round-trips", async () => {
+  await fc.assert(fc.property(records, (record) => {
     assertEquals(decodeCacheRecord(encodeCacheRecord(record)), record);
   }));
 });
@@ -79,8 +79,8 @@ Deno.test("each invalid cache record yields a specific fault", () => {
   for (const [bytes, fault] of faults) assertEquals(decodeCacheRecord(unhex(bytes)), fault, bytes);
 });
 
-Deno.test("arbitrary bytes decode to a cache record or a fault", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), fc.nat(2), (tail, version) => {
+Deno.test("arbitrary bytes decode to a cache record or a fault", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), fc.nat(2), (tail, version) => {
     decodeCacheRecord(tail);
     const decoded = decodeCacheRecord(new Uint8Array([version, 0, ...tail]));
     if (typeof decoded === "object") {

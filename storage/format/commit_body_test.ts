@@ -38,8 +38,8 @@ Deno.test("an encoded commit body matches the reference bytes", () => {
   assertEquals(decodeCommitEvent(unhex(golden)), text("ev"));
 });
 
-Deno.test("a commit body round-trips, and a truncated one is rejected", () => {
-  fc.assert(fc.property(bodies, fc.nat(), (body, cut) => {
+Deno.test("a commit body round-trips, and a truncated one is rejected", async () => {
+  await fc.assert(fc.property(bodies, fc.nat(), (body, cut) => {
     const encoded = encodeCommitBody(body);
     assertEquals(decodeCommitBody(encoded), body);
     assertEquals(decodeCommitEvent(encoded), body.event);
@@ -63,8 +63,8 @@ Deno.test("each invalid commit body yields a specific fault", () => {
   assertEquals(decodeCommitEvent(unhex("02 00000000")), "unknown_version");
 });
 
-Deno.test("arbitrary bytes decode to a commit body or a fault", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (tail) => {
+Deno.test("arbitrary bytes decode to a commit body or a fault", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (tail) => {
     decodeCommitBody(tail);
     decodeCommitEvent(tail);
     decodeCommitBody(new Uint8Array([1, 0, 0, 0, 0, ...tail]));

@@ -30,13 +30,13 @@ Deno.test("encoded counter records match the reference bytes", () => {
   }
 });
 
-Deno.test("a counter record round-trips", () => {
+Deno.test("a counter record round-trips", async () => {
   const records = record({
     op: fc.constantFrom("delta" as const, "checkpoint" as const),
     key: fc.string({ unit: "grapheme", maxLength: 20 }),
     amount: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
   });
-  fc.assert(fc.property(records, (record) => {
+  await fc.assert(fc.property(records, (record) => {
     assertEquals(decodeCounterRecord(encodeCounterRecord(record)), record);
   }));
 });
@@ -58,8 +58,8 @@ Deno.test("each invalid counter record yields a specific fault", () => {
   }
 });
 
-Deno.test("arbitrary bytes decode to a counter record or a fault", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (tail) => {
+Deno.test("arbitrary bytes decode to a counter record or a fault", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (tail) => {
     decodeCounterRecord(tail);
     decodeCounterRecord(new Uint8Array([1, 0, ...tail]));
   }));

@@ -43,16 +43,16 @@ Deno.test("checksums of producer batches have the reference values", () => {
   assertEquals(batchDigest([]), 0n);
 });
 
-Deno.test("crc64 matches the bitwise reference at any length and alignment", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(9), (bytes, start) => {
+Deno.test("crc64 matches the bitwise reference at any length and alignment", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(9), (bytes, start) => {
     const view = bytes.subarray(Math.min(start, bytes.length));
     assertEquals(crc64(view), crc64ByBits(view));
   }));
 });
 
-Deno.test("a batch digest matches the reference, also when computed in two parts", () => {
+Deno.test("a batch digest matches the reference, also when computed in two parts", async () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 6 });
-  fc.assert(fc.property(payloads, fc.nat(6), (batch, cut) => {
+  await fc.assert(fc.property(payloads, fc.nat(6), (batch, cut) => {
     const whole = batchDigest(batch);
     assertEquals(whole, digestByDefinition(batch));
     const rest = new BatchDigest(batchDigest(batch.slice(0, cut)));

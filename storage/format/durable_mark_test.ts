@@ -21,8 +21,8 @@ Deno.test("an encoded `durable.mark` file matches the reference bytes", () => {
   );
 });
 
-Deno.test("a `durable.mark` file round-trips the log's fsynced position", () => {
-  fc.assert(fc.property(u53, u53, (segment, syncedBytes) => {
+Deno.test("a `durable.mark` file round-trips the log's fsynced position", async () => {
+  await fc.assert(fc.property(u53, u53, (segment, syncedBytes) => {
     assertEquals(decodeDurableMark(encodeDurableMark({ segment, syncedBytes })), {
       segment,
       syncedBytes,
@@ -42,8 +42,8 @@ Deno.test("a `durable.mark` file with any changed or missing byte decodes to nul
   }
 });
 
-Deno.test("arbitrary bytes decode to a log's fsynced position or null", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
+Deno.test("arbitrary bytes decode to a log's fsynced position or null", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     decodeDurableMark(bytes);
   }));
 });

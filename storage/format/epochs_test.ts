@@ -31,8 +31,8 @@ Deno.test("an encoded generation history matches the reference bytes", () => {
   assertEquals(decodeEpochs(bytes), golden);
 });
 
-Deno.test("a generation history round-trips", () => {
-  fc.assert(fc.property(histories, (history) => {
+Deno.test("a generation history round-trips", async () => {
+  await fc.assert(fc.property(histories, (history) => {
     assertEquals(decodeEpochs(encodeEpochs(history)), [...history]);
   }));
 });
@@ -68,8 +68,8 @@ Deno.test("an unordered generation history, or one with a value of 2^53, reads a
   assertEquals(crafted([[2n ** 53n, 0n]]), []);
 });
 
-Deno.test("arbitrary bytes decode to a valid or empty history", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), (tail) => {
+Deno.test("arbitrary bytes decode to a valid or empty history", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), (tail) => {
     decodeEpochs(tail);
     decodeEpochs(new Uint8Array([...encodeEpochs([]).subarray(0, 6), ...tail]));
   }));

@@ -39,7 +39,7 @@ const SENT = fc.array(
 );
 
 Deno.test("readers of a replica get each record's publisher, key and headers", async () => {
-  await fc.assert(fc.asyncProperty(SENT, async (sent) => {
+  await fc.assert(fc.property(SENT, async (sent) => {
     const place = { disk: new SimulatedDisk(), root: "/data", owner: null, nowMicros: () => 1 };
     const store = await LogStore.open({ ...place, settings: { segmentBytes: 400 } });
     const open = (shard: number) =>

@@ -163,8 +163,8 @@ Deno.test("the sparse index has an entry per byte interval, and the reference en
   );
 });
 
-Deno.test("arbitrary bytes decode to an ascending index or null", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (tail) => {
+Deno.test("arbitrary bytes decode to an ascending index or null", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (tail) => {
     const head = new SparseIndex(3, 10).encode();
     const index = SparseIndex.decode(new Uint8Array([...head, ...tail]), 3, 10)!;
     assertEquals(index.length <= tail.length / 16, true);

@@ -14,7 +14,7 @@ function snapshotOf(rows: readonly SnapshotRow[], base: number): KeySnapshot {
   }
 }
 
-Deno.test("S18: dropping the rows below an offset leaves exactly the other rows", () => {
+Deno.test("S18: dropping the rows below an offset leaves exactly the other rows", async () => {
   const number = fc.nat(999);
   const key = fc.string({ unit: "grapheme", maxLength: 4 });
   const row = fc.record({
@@ -25,7 +25,7 @@ Deno.test("S18: dropping the rows below an offset leaves exactly the other rows"
     bytes: number,
   });
   const table = fc.uniqueArray(row, { selector: ({ key }) => key, maxLength: 100, size: "max" });
-  fc.assert(fc.property(table, number, (rows, base) => {
+  await fc.assert(fc.property(table, number, (rows, base) => {
     const contents = (snapshot: KeySnapshot) => [
       snapshot.range,
       snapshot.rows,

@@ -91,8 +91,8 @@ Deno.test("a version 1 producer snapshot, which has no batch checksums, is reada
   });
 });
 
-Deno.test("a producer snapshot round-trips", () => {
-  fc.assert(fc.property(snapshots, (snapshot) => {
+Deno.test("a producer snapshot round-trips", async () => {
+  await fc.assert(fc.property(snapshots, (snapshot) => {
     assertEquals(decodeProducerSnapshot(encodeProducerSnapshot(snapshot)), snapshot);
   }));
 });
@@ -139,8 +139,8 @@ Deno.test("an inconsistent producer snapshot is rejected despite a valid checksu
   for (const [name, bytes] of cases) assertEquals(decodeProducerSnapshot(bytes), null, name);
 });
 
-Deno.test("arbitrary bytes decode to a producer snapshot or null", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(3), (tail, count) => {
+Deno.test("arbitrary bytes decode to a producer snapshot or null", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(3), (tail, count) => {
     decodeProducerSnapshot(tail);
     decodeProducerSnapshot(file(2, 100, count, `01${tail.toHex()}`));
     decodeProducerSnapshot(file(1, 100, count, `00${tail.toHex()}`));

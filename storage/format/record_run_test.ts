@@ -39,8 +39,8 @@ async function logOf(appends: readonly (readonly NewRecord[] | RecordRun)[]) {
   return log;
 }
 
-Deno.test("a `RecordRun` yields the records it was built from, also after a split or join", () => {
-  fc.assert(fc.property(records, fc.nat(20), (records, cut) => {
+Deno.test("a `RecordRun` yields the records it was built from, also after a split or join", async () => {
+  await fc.assert(fc.property(records, fc.nat(20), (records, cut) => {
     const run = RecordRun.of(records);
     assertEquals([...run], records);
     const from = Math.min(cut, records.length);
@@ -51,7 +51,7 @@ Deno.test("a `RecordRun` yields the records it was built from, also after a spli
 
 Deno.test("a `RecordRun` is read from and appended to a log like a list of records", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(records, { minLength: 1, maxLength: 6 }), async (appends) => {
+    fc.property(fc.array(records, { minLength: 1, maxLength: 6 }), async (appends) => {
       const log = await logOf(appends);
       const copy = await logOf(appends.map(RecordRun.of));
       assertEquals(copy.bytes, log.bytes);

@@ -12,8 +12,8 @@ Deno.test("an encoded replica file matches the reference bytes", () => {
   );
 });
 
-Deno.test("a replica file round-trips", () => {
-  fc.assert(fc.property(fc.maxSafeNat(), fc.maxSafeNat(), (generation, commit) => {
+Deno.test("a replica file round-trips", async () => {
+  await fc.assert(fc.property(fc.maxSafeNat(), fc.maxSafeNat(), (generation, commit) => {
     assertEquals(decodeReplica(encodeReplica({ generation, commit })), { generation, commit });
   }));
 });
@@ -41,8 +41,8 @@ Deno.test("a replica file with a generation or commit offset above 2^53 - 1 is r
   }
 });
 
-Deno.test("arbitrary bytes decode to a replica state or null", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
+Deno.test("arbitrary bytes decode to a replica state or null", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     decodeReplica(bytes);
   }));
 });

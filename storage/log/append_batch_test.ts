@@ -22,7 +22,7 @@ Deno.test("a batch is stored alike as one buffer or as a list, across segment ro
   const batch = fc.array(fc.uint8Array({ maxLength: 200 }), { minLength: 1, maxLength: 12 });
   const batches = fc.array(batch, { minLength: 1, maxLength: 8 });
   await fc.assert(
-    fc.asyncProperty(batches, fc.integer({ min: 60, max: 2000 }), async (all, size) => {
+    fc.property(batches, fc.integer({ min: 60, max: 2000 }), async (all, size) => {
       const settings = { segmentBytes: size, indexSpacingBytes: 100 };
       const [one, other] = [new SimulatedDisk(), new SimulatedDisk()];
       const [byRecords, byBody] = [await open(one, settings), await open(other, settings)];
@@ -45,7 +45,7 @@ Deno.test("a batch with producer ids and headers is stored alike as a buffer or 
   }, { requiredKeys: ["payload"] });
   const batch = fc.tuple(fc.array(record, { minLength: 1, maxLength: 12 }), fc.boolean());
   await fc.assert(
-    fc.asyncProperty(fc.array(batch, { minLength: 1, maxLength: 8 }), async (all) => {
+    fc.property(fc.array(batch, { minLength: 1, maxLength: 8 }), async (all) => {
       const settings = { segmentBytes: 1500, indexSpacingBytes: 100 };
       const disks = [new SimulatedDisk(), new SimulatedDisk()];
       const logs = await Promise.all(disks.map((disk) => open(disk, settings)));

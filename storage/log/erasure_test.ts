@@ -6,9 +6,9 @@ import { DEADLINE_SHARES, Erasure } from "./erasure.ts";
 
 const WITHIN_MS = 160;
 
-Deno.test("an erasure is late from its first sighting, to within one pass", () => {
+Deno.test("an erasure is late from its first sighting, to within one pass", async () => {
   const step = fc.record({ ms: fc.nat(20), removed: fc.nat(2), erased: fc.nat(2) });
-  fc.assert(fc.property(fc.array(step, { maxLength: 200, size: "max" }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 200, size: "max" }), (steps) => {
     const erasure = new Erasure(1000 * WITHIN_MS, () => 0);
     /** By offset, when the record was first seen as removed. */
     const seenMs: number[] = [];

@@ -65,7 +65,7 @@ Deno.test("`readBodies` returns the same payloads as `read`, across segments", a
     ),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(one, { minLength: 1, maxLength: 30 }),
       fc.integer({ min: 100, max: 30_000 }),
       fc.integer({ min: 1, max: 20_000 }),

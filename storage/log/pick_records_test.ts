@@ -16,7 +16,7 @@ async function logOf(disk: SimulatedDisk, sizes: readonly number[], settings = {
 Deno.test("picked records are the first of those that a read returns", async () => {
   const sizes = fc.array(fc.nat(3000), { minLength: 1, maxLength: 200, size: "max" });
   await fc.assert(
-    fc.asyncProperty(sizes, fc.uniqueArray(fc.nat(210), { minLength: 1 }), async (sizes, some) => {
+    fc.property(sizes, fc.uniqueArray(fc.nat(210), { minLength: 1 }), async (sizes, some) => {
       const log = await logOf(new SimulatedDisk(), sizes);
       const offsets = some.sort((one, other) => one - other);
       const { records } = await log.read(0, {});

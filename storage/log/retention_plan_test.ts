@@ -65,19 +65,20 @@ function isExpired(micros: number, { maxAgeMicros = Infinity }: RetentionPolicy)
   return micros > 0 && NOW_MICROS - micros > maxAgeMicros;
 }
 
-function check(assertion: (scene: Scene, log: RetainedLog) => void): void {
-  fc.assert(fc.property(anyScene, (scene) => assertion(scene, logOf(scene))), { numRuns: 3000 });
+async function check(assertion: (scene: Scene, log: RetainedLog) => void): Promise<void> {
+  const property = fc.property(anyScene, (scene) => assertion(scene, logOf(scene)));
+  await fc.assert(property, { numRuns: 3000 });
 }
 
-Deno.test("retention removes no record that must be kept, and none of the active segment", () => {
-  check(({ policy, keepFrom }, log) => {
+Deno.test("retention removes no record that must be kept, and none of the active segment", async () => {
+  await check(({ policy, keepFrom }, log) => {
     const { base } = planRetention(log, policy, NOW_MICROS, keepFrom);
     assert(base <= Math.min(keepFrom, log.active.base));
   });
 });
 
-Deno.test("a whole segment goes by its last record's time, the size limit or a trim", () => {
-  check(({ policy, keepFrom }, log) => {
+Deno.test("a whole segment goes by its last record's time, the size limit or a trim", async () => {
+  await check(({ policy, keepFrom }, log) => {
     const { maxBytes = Infinity } = policy;
     const firstRetained = log.sealed.find(({ base, next, newestTimestampMicros }) => {
       const isOversize = RECORD_BYTES * (log.active.next - base) > maxBytes &&
@@ -90,8 +91,8 @@ Deno.test("a whole segment goes by its last record's time, the size limit or a t
   });
 });
 
-Deno.test("a segment that stays loses only the records that have a reason to go", () => {
-  check((scene, log) => {
+Deno.test("a segment that stays loses only the records that have a reason to go", async () => {
+  await check((scene, log) => {
     const { policy, keepFrom } = scene;
     const { removed, shortens, base } = planRetention(log, policy, NOW_MICROS, keepFrom);
     const oldest = log.sealed[removed] ?? log.active;
@@ -104,8 +105,8 @@ Deno.test("a segment that stays loses only the records that have a reason to go"
   });
 });
 
-Deno.test("the expired records at the start go if, and only if, the oldest is overdue", () => {
-  check((scene, log) => {
+Deno.test("the expired records at the start go if, and only if, the oldest is overdue", async () => {
+  await check((scene, log) => {
     const { policy, policy: { maxAgeMicros = Infinity }, keepFrom } = scene;
     const times = timesOf(scene);
     const plan = planRetention(log, policy, NOW_MICROS, keepFrom);

@@ -13,9 +13,9 @@ const pushes = fc.tuple(
 );
 const steps = fc.array(fc.oneof({ weight: 6, arbitrary: pushes }, fc.nat(5)), { maxLength: 200 });
 
-Deno.test("a `BatchWindow` holds a producer's most recent batches, up to its limit", () => {
+Deno.test("a `BatchWindow` holds a producer's most recent batches, up to its limit", async () => {
   const limits = fc.integer({ min: 1, max: 64 });
-  fc.assert(fc.property(steps, limits, (sequence, limit) => {
+  await fc.assert(fc.property(steps, limits, (sequence, limit) => {
     const window = new BatchWindow(10n, limit);
     let model: RememberedBatch[] = [];
     let last = 9n;

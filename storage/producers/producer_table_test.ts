@@ -261,9 +261,9 @@ function cuts(log: readonly NewRecord[]): number[] {
   return [...log.keys()].filter((at) => log[at]!.kind !== RecordKind.batchContinuation);
 }
 
-Deno.test("deduplication state depends only on retained records, also after a restart", () => {
+Deno.test("deduplication state depends only on retained records, also after a restart", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const shard = new Shard({ producers: 4, batches: 3 });
       let snapshot: Uint8Array | null = null;
@@ -334,13 +334,13 @@ function admissionByLog(log: readonly NewRecord[], batch: OfferedBatch, limit: n
     : { kind: "sequence_reused", first, length, held };
 }
 
-Deno.test("deduplication decides like a reference implementation that scans the whole log", () => {
+Deno.test("deduplication decides like a reference implementation that scans the whole log", async () => {
   const seen = new Set<string>();
   const steps = fc.array(
     fc.oneof({ weight: 9, arbitrary: publishes }, fc.constant("plain" as const)),
     { maxLength: 80, size: "max" },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (history) => {
       const shard = new Shard({ producers: 10, batches: 3 });
       const next = new Map<number, number>();

@@ -30,9 +30,9 @@ class Shard {
   }
 }
 
-Deno.test("a retry gets the original offset, even after sequence wraparound or restart", () => {
+Deno.test("a retry gets the original offset, even after sequence wraparound or restart", async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 20 });
-  fc.assert(fc.property(lengths, fc.nat(60), fc.nat(20), (lengths, beforeWrap, restartAt) => {
+  await fc.assert(fc.property(lengths, fc.nat(60), fc.nat(20), (lengths, beforeWrap, restartAt) => {
     const shard = new Shard();
     shard.table.forgetBelow(shard.tail = 1);
     const sent = [];

@@ -124,7 +124,7 @@ Deno.test("a log stays below twice its live size, and copies less than was writt
     coldKeys: fc.integer({ min: 0, max: 150 }),
     picks: fc.array(fc.integer({ min: -20, max: 60 }), { minLength: 400, maxLength: 500 }),
   });
-  const property = fc.asyncProperty(workload, async ({ coldKeys, picks }) => {
+  const property = fc.property(workload, async ({ coldKeys, picks }) => {
     await using volume = await Volume.open();
     const { cache, log, store } = volume;
     await volume.put(coldKeys, (at) => `cold${at}`);
@@ -275,9 +275,9 @@ Deno.test("compaction keeps a key that is not well-formed text", async () => {
   assertEquals(volume.cache.size, 2);
 });
 
-Deno.test("less free space never allows more garbage, and some is always allowed", () => {
+Deno.test("less free space never allows more garbage, and some is always allowed", async () => {
   const bytes = fc.integer({ min: 1, max: 2 ** 30 });
-  fc.assert(fc.property(bytes, bytes, bytes, bytes, (liveBytes, reserveBytes, free, more) => {
+  await fc.assert(fc.property(bytes, bytes, bytes, bytes, (liveBytes, reserveBytes, free, more) => {
     const allowed = (freeBytes: number) =>
       allowedGarbageBytes(liveBytes, {
         bytes: 2 ** 32,

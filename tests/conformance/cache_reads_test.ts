@@ -336,7 +336,7 @@ testInMemory("with any timeouts, a get sees the latest earlier write that was se
   tap.holdMs = 20;
   let runs = 0;
   const steps = fc.array(STEP, { minLength: 10, maxLength: 30 });
-  const property = fc.asyncProperty(steps, async (steps) => {
+  const property = fc.property(steps, async (steps) => {
     const prefix = `${runs++}/`;
     const calls = [];
     for (const [at, { kind, key, pauseMs, timeoutMs }] of steps.entries()) {

@@ -122,7 +122,7 @@ async function compare(stream: StreamHandle, program: Program, reader: Reader): 
 
 /** Compares `reader` with a live subscriber on generated programs, each on a stream of its own. */
 async function compareAll(reader: Reader, seed?: number): Promise<void> {
-  const samples = fc.sample(programs, { numRuns: RUNS, ...seed !== undefined && { seed } });
+  const samples = await fc.sample(programs, { numRuns: RUNS, ...seed !== undefined && { seed } });
   await using broker = await start(samples.map(({ shards }) => shards));
   await using client = await connectTo(broker);
   for (const [at, program] of samples.entries()) {

@@ -25,10 +25,10 @@ const token = (wildcards: number) =>
     { weight: 4, arbitrary: fc.constantFrom("A", "ab", "é", "a*", ">a", "**", "a/b", "$", "") },
   );
 
-function sample(wildcards: number, count: number, seed: number): string[] {
+function sample(wildcards: number, count: number, seed: number): Promise<string[]> {
   const tokens = fc.array(token(wildcards), { minLength: 1, maxLength: 5, size: "max" });
   const texts = tokens.map((each) => each.join(".")).filter((text) => text !== "");
-  return fc.sample(texts, { seed, numRuns: count, unbiased: true });
+  return fc.sample(fc.noBias(texts), { seed, numRuns: count });
 }
 
 /** For each filter, the indexes of the subjects that NATS delivers; `null` if it is refused. */
@@ -80,7 +80,8 @@ async function pages(client: FelixClient, filter: string): Promise<number[]> {
 }
 
 testWith("nats-server", "filters match the same subjects as in NATS", async () => {
-  const [filters, subjects] = [sample(14, FILTERS, TEST_SEED), sample(1, SUBJECTS, TEST_SEED + 1)];
+  const filters = await sample(14, FILTERS, TEST_SEED);
+  const subjects = await sample(1, SUBJECTS, TEST_SEED + 1);
   const expected = await askNats(filters, subjects);
   const valid = expected.filter((each) => each !== null);
   const matches = valid.flat().length;
@@ -156,8 +157,8 @@ async function askJetStream(filters: string[], subjects: string[]): Promise<numb
 testWith("nats-server", "a filtered group receives what a durable consumer does", async () => {
   const valid = (texts: string[]) =>
     texts.map((text) => `root.${text}`).filter((text) => !/\.(\.|$|>\.)/.test(text));
-  const filters = valid(sample(14, 80, TEST_SEED));
-  const subjects = valid(sample(0, 600, TEST_SEED + 1));
+  const filters = valid(await sample(14, 80, TEST_SEED));
+  const subjects = valid(await sample(0, 600, TEST_SEED + 1));
   const durable = await askJetStream(filters, subjects);
   const live = await askNats(filters, subjects);
   // Where a literal token contains a wildcard character, as in `root.**.>`, the consumers of

@@ -128,7 +128,7 @@ async function askFelix(stream: StreamHandle, rounds: Write[][]): Promise<string
 }
 
 testWith("nats-server", "ids and conditions have the same outcomes as in JetStream", async () => {
-  const rounds = fc.sample(ROUND, { numRuns: ROUNDS, unbiased: true });
+  const rounds = await fc.sample(fc.noBias(ROUND), { numRuns: ROUNDS });
   const expected = await askJetStream(rounds);
   const counts = ["stored", "duplicate", "refused"]
     .map((kind) => expected.filter((outcome) => outcome.startsWith(kind)).length);

@@ -39,8 +39,8 @@ const calls = fc.record({
 type Call = typeof calls extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** A burst whose last calls let some entries expire; an earlier one would race with the rest. */
-function burstOf(seed: number): Call[] {
-  const burst: { -readonly [Name in keyof Call]: unknown }[] = fc.sample(calls, {
+async function burstOf(seed: number): Promise<Call[]> {
+  const burst: { -readonly [Name in keyof Call]: unknown }[] = await fc.sample(calls, {
     seed,
     numRuns: 600,
   });
@@ -130,7 +130,7 @@ for (const durable of [true, false]) {
     for (const seed of seeds) {
       for (let round = 0; round < BURSTS; round++) {
         // An in-memory cache has no versions.
-        const burst = burstOf(seed * BURSTS + round)
+        const burst = (await burstOf(seed * BURSTS + round))
           .filter(({ kind }) => durable || !["entry", "putIfAbsent"].includes(kind));
         await compare(client.cache("wide"), burst, `CACHE_SEED=${seed}, burst ${round}`);
         if (!durable || round % 4 !== 1) continue;
@@ -158,7 +158,7 @@ testWithRedis("a replicated cache answers as Redis does through handovers", asyn
   const call = async () => {
     for (let round = 0; !isOver; round++) {
       // A clear that is repeated at the next leader may count too few entries.
-      const burst = burstOf(first * BURSTS + round).filter(({ kind }) => kind !== "clear");
+      const burst = (await burstOf(first * BURSTS + round)).filter(({ kind }) => kind !== "clear");
       await compare(client.cache("moving"), burst, `CACHE_SEED=${first}, burst ${round}`);
     }
   };

@@ -1,13 +1,13 @@
 // Property tests and fuzzers try the same inputs in every run, unless `TEST_SEED` differs.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import { repositoryFiles } from "./repository.ts";
 import { TEST_SEED } from "./seed.ts";
 
-Deno.test("fast-check takes the tests' seed", () => {
-  const property = fc.property(fc.nat(), () => true);
-  assertEquals(fc.check(property).seed, TEST_SEED);
+Deno.test("fast-check takes the tests' seed", async () => {
+  const property = fc.property(fc.nat(), () => false);
+  await assertRejects(() => fc.assert(property), Error, `seed: ${TEST_SEED},`);
 });
 
 Deno.test("no test takes its seed from the clock or by chance", async () => {

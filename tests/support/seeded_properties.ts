@@ -1,9 +1,9 @@
 // fast-check with the tests' seed in place of one from the clock. `deno.json` maps `fast-check` to
 // this file.
 
-import fc from "fast-check/unseeded";
+import { configureGlobal } from "fast-check/unseeded";
 import { TEST_SEED } from "./seed.ts";
 
-fc.configureGlobal({ seed: TEST_SEED });
+configureGlobal({ seed: TEST_SEED });
 
-export { default } from "fast-check/unseeded";
+export * as default from "fast-check/unseeded";

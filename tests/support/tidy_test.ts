@@ -61,6 +61,13 @@ Deno.test("B18: in the broker, only JobActions cancels, discards or redrives", (
   }
 });
 
+Deno.test("a property that is not awaited is reported", () => {
+  assertEquals(check(lint, "wire/a_test.ts", "await fc.assert(property);\n"), []);
+  assertEquals(check(lint, "wire/a_test.ts", "fc.assert(property);\n"), [
+    "wire/a_test.ts:1: await fc.assert, or the test ends before its property has run",
+  ]);
+});
+
 Deno.test("the client library uses no static method that Node 20 lacks", () => {
   const paths = ["client/cache/a.ts", "client/cli/a.ts", "client/a_test.ts", "broker/a.ts"];
   const findings = paths.map((path) => check(lint, path, "Promise.withResolvers();\n").length);

@@ -60,8 +60,8 @@ class Sender {
 const RATE = fc.integer({ min: 0, max: 90 }).map((step) => 250 * 2 ** (step / 10));
 const ROUND_TRIP = fc.integer({ min: 3, max: 400 });
 
-Deno.test("flight limit: soon fills any link, with a short queue", () => {
-  fc.assert(fc.property(RATE, ROUND_TRIP, (bytesPerMs, roundTripMs) => {
+Deno.test("flight limit: soon fills any link, with a short queue", async () => {
+  await fc.assert(fc.property(RATE, ROUND_TRIP, (bytesPerMs, roundTripMs) => {
     const sender = new Sender(bytesPerMs, roundTripMs);
     const first = sender.run(3 * roundTripMs + 300);
     const seemsFast = bytesPerMs > 6000;
@@ -74,8 +74,8 @@ Deno.test("flight limit: soon fills any link, with a short queue", () => {
   }));
 });
 
-Deno.test("flight limit: follows a link whose rate changes", () => {
-  fc.assert(fc.property(RATE, RATE, ROUND_TRIP, (before, after, roundTripMs) => {
+Deno.test("flight limit: follows a link whose rate changes", async () => {
+  await fc.assert(fc.property(RATE, RATE, ROUND_TRIP, (before, after, roundTripMs) => {
     const sender = new Sender(before, roundTripMs);
     sender.run(3000);
     sender.bytesPerMs = after;
@@ -106,8 +106,8 @@ Deno.test("flight limit: the delay of a busy peer does not slow the start of a f
   assertLess(16e6, sender.limit.sendLimit);
 });
 
-Deno.test("flight limit: a peer that blocks its event loop is not taken for a slow link", () => {
-  fc.assert(fc.property(RATE, fc.integer({ min: 400, max: 1000 }), (bytesPerMs, pauseMs) => {
+Deno.test("flight limit: a peer that blocks its event loop is not taken for a slow link", async () => {
+  await fc.assert(fc.property(RATE, fc.integer({ min: 400, max: 1000 }), (bytesPerMs, pauseMs) => {
     const sender = new Sender(bytesPerMs, 3);
     sender.run(3000);
     sender.pauseMs = pauseMs;

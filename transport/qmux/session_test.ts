@@ -170,7 +170,7 @@ Deno.test("qmux: unread, cancelled and reset streams do not disturb others (T11)
     streams: fc.array(fc.tuple(fc.nat(40_000), fc.constantFrom("read", "read", "cancel", "reset"))),
   });
   await fc.assert(
-    fc.asyncProperty(plans, async (plan) => {
+    fc.property(plans, async (plan) => {
       const client = new End("client", { sendWindowBytes: plan.sendWindowBytes });
       const server = new End("server", {
         connectionWindowBytes: plan.windowBytes,
@@ -196,7 +196,7 @@ Deno.test("qmux: unread, cancelled and reset streams do not disturb others (T11)
   );
 });
 
-Deno.test("qmux: random input never throws, and the output stays well-formed", () => {
+Deno.test("qmux: random input never throws, and the output stays well-formed", async () => {
   const type = fc.constantFrom(
     ..."00 04 05 08 09 0e 0f 10 11 12 15 1c 1d ff5153300d0a0d0a".split(" "),
     PING,
@@ -205,7 +205,7 @@ Deno.test("qmux: random input never throws, and the output stays well-formed", (
   const record = fc.tuple(type, fc.array(field, { maxLength: 4 })).map((parts) =>
     parts.flat().join("")
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), fc.uint8Array(), (records, noise) => {
       const server = new End("server", SMALL).feed(PARAMETERS, ...records);
       for (const end of [server, new End("client")]) {

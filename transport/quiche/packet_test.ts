@@ -16,9 +16,9 @@ function initial(destination: Uint8Array, source: Uint8Array, totalBytes: number
   return packet;
 }
 
-Deno.test("a long header's connection ids are parsed", () => {
+Deno.test("a long header's connection ids are parsed", async () => {
   const ids = fc.uint8Array({ maxLength: 20 });
-  fc.assert(fc.property(ids, ids, (destination, source) => {
+  await fc.assert(fc.property(ids, ids, (destination, source) => {
     const packet = initial(destination, source, 1200);
     const header = longHeader(packet)!;
     assertEquals(new Uint8Array(header.destination), destination);
@@ -40,8 +40,8 @@ Deno.test("a short header's connection id is parsed with the local id length", (
   assertEquals(destinationKey(packet.subarray(0, LOCAL_ID_BYTES)), null);
 });
 
-Deno.test("arbitrary bytes never throw, and ids stay within the datagram", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
+Deno.test("arbitrary bytes never throw, and ids stay within the datagram", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     const packet = Buffer.from(bytes);
     const key = destinationKey(packet);
     if (key !== null) assertEquals(key.length <= packet.length, true);

@@ -27,7 +27,7 @@ Deno.test("read buffer: all bytes are passed on in order", async () => {
     { arbitrary: fc.integer({ min: 1, max: RECORD_BYTES }), weight: 1 },
     { arbitrary: fc.constantFrom("turn", "flush"), weight: 1 },
   );
-  await fc.assert(fc.asyncProperty(fc.array(step, { size: "medium" }), async (steps) => {
+  await fc.assert(fc.property(fc.array(step, { size: "medium" }), async (steps) => {
     const { received, read, flush } = socket();
     const sent: Uint8Array[] = [];
     for (const step of steps) {

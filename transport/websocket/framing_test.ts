@@ -60,10 +60,10 @@ Deno.test("websocket framing: an invalid frame header closes with the matching s
   assertEquals(decode("client", [0x82, ...MASKED_HELLO]).losses.length, 1);
 });
 
-Deno.test("websocket framing: records survive any split, in both directions", () => {
+Deno.test("websocket framing: records survive any split, in both directions", async () => {
   const size = fc.oneof(fc.integer({ min: 1, max: 300 }), fc.constant(MAX_RECORD_BYTES));
   const chunk = fc.integer({ min: 1, max: 20_000 });
-  fc.assert(fc.property(fc.array(size, { maxLength: 4 }), chunk, (sizes, chunkBytes) => {
+  await fc.assert(fc.property(fc.array(size, { maxLength: 4 }), chunk, (sizes, chunkBytes) => {
     const records = sizes.map((size) => [0x40 | size >> 8, size & 0xff, ...pattern(size)]);
     for (const [from, to] of [["client", "server"], ["server", "client"]] as const) {
       const frames = new WebSocketFraming(from).encode(Uint8Array.from(records.flat()), false);
@@ -72,10 +72,10 @@ Deno.test("websocket framing: records survive any split, in both directions", ()
   }));
 });
 
-Deno.test("websocket framing: arbitrary input never throws, and closes at most once", () => {
+Deno.test("websocket framing: arbitrary input never throws, and closes at most once", async () => {
   const byte = fc.oneof(fc.constantFrom(0, 1, 2, 0x7e, 0x80, 0x82, 0x89), fc.nat(255));
   const role = fc.constantFrom("client" as const, "server" as const);
-  fc.assert(
+  await fc.assert(
     fc.property(role, fc.array(byte, { maxLength: 200, size: "max" }), (role, bytes) => {
       const { records, losses } = decode(role, bytes);
       assert(losses.length <= 1);

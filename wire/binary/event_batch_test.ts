@@ -49,8 +49,8 @@ function codeOf(flags: number, payload: Uint8Array): string {
   return errorCodeOf(() => decodeEventBatch(flags, payload));
 }
 
-Deno.test("any event batch round-trips, and decoding does not copy its events", () => {
-  fc.assert(fc.property(batches, (batch) => {
+Deno.test("any event batch round-trips, and decoding does not copy its events", async () => {
+  await fc.assert(fc.property(batches, (batch) => {
     const { flags, payload } = frameOf(batch);
     const { count, payloads: events, ...decoded } = decodeEventBatch(flags, payload);
     const { payloads: sent, ...parts } = batch;
@@ -63,8 +63,8 @@ Deno.test("any event batch round-trips, and decoding does not copy its events", 
   }));
 });
 
-Deno.test("a truncated batch is rejected, and trailing bytes are ignored", () => {
-  fc.assert(fc.property(batches, fc.nat(), (batch, place) => {
+Deno.test("a truncated batch is rejected, and trailing bytes are ignored", async () => {
+  await fc.assert(fc.property(batches, fc.nat(), (batch, place) => {
     const { flags, payload } = frameOf(batch);
     assertEquals(codeOf(flags, payload.subarray(0, place % payload.length)), "incomplete");
     const longer = new Uint8Array(payload.length + 3);
@@ -73,9 +73,9 @@ Deno.test("a truncated batch is rejected, and trailing bytes are ignored", () =>
   }));
 });
 
-Deno.test("writing a header before a publish's records turns them into an event frame", () => {
+Deno.test("writing a header before a publish's records turns them into an event frame", async () => {
   const offsets = fc.option(fc.maxSafeNat(), { nil: undefined });
-  fc.assert(fc.property(payloads, offsets, (events, baseOffset) => {
+  await fc.assert(fc.property(payloads, offsets, (events, baseOffset) => {
     const out = new ByteWriter(1);
     encodePublish(out, { tenant: "t", namespace: "n", stream: "s", payloads: events });
     const { flags, payload } = decodeFrame(out.written());

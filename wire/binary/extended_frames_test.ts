@@ -189,7 +189,7 @@ Deno.test("a record header counts as reserved only if its name starts with `feli
   assertEquals(names.filter(reserved), ["felix.", "felix.x"]);
 });
 
-Deno.test("a corrupted frame is rejected, or decodes to well-formed keys and headers", () => {
+Deno.test("a corrupted frame is rejected, or decodes to well-formed keys and headers", async () => {
   const frames = fc.constantFrom(...[...PUBLISHES, ...BATCHES].map(([, bytes]) => bytes));
   const changes = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(3), fc.nat(255))), { maxLength: 3 });
   const holds = fc.property(frames, changes, fc.nat(300), (bytes, changes, length) => {
@@ -206,5 +206,5 @@ Deno.test("a corrupted frame is rejected, or decodes to well-formed keys and hea
       assertEquals(wire.encodeRecordBlock(wire.decodeRecordBlock(block)), block);
     }
   });
-  fc.assert(holds, { numRuns: 10_000 });
+  await fc.assert(holds, { numRuns: 10_000 });
 });

@@ -45,9 +45,9 @@ function payloadOf(writer: AddWriter, message: Message): Uint8Array {
   return out.written().slice(HEADER_BYTES);
 }
 
-Deno.test("the adds and receipts of a stream decode as they were, in either form", () => {
+Deno.test("the adds and receipts of a stream decode as they were, in either form", async () => {
   const binary = new Set<string>();
-  fc.assert(fc.property(fc.array(message, { maxLength: 20 }), (messages) => {
+  await fc.assert(fc.property(fc.array(message, { maxLength: 20 }), (messages) => {
     const [writer, reader] = [new AddWriter(), new AddReader()];
     // Each is also sent with one member of its predecessor, so that most of a head repeats.
     const mixed = messages.flatMap((each, at) => {
@@ -63,8 +63,8 @@ Deno.test("the adds and receipts of a stream decode as they were, in either form
   assertEquals(binary.size, 2);
 });
 
-Deno.test("a damaged binary frame is malformed, or decodes to a bounded message", () => {
-  fc.assert(
+Deno.test("a damaged binary frame is malformed, or decodes to a bounded message", async () => {
+  await fc.assert(
     fc.property(message, fc.nat(), fc.nat(255), fc.boolean(), (sent, at, byte, isCut) => {
       const bytes = payloadOf(new AddWriter(), sent);
       bytes[at % bytes.length] = byte;

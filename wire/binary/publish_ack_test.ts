@@ -53,8 +53,8 @@ function codeOf(flags: number, payload: Uint8Array): string {
   return errorCodeOf(() => decodePublishAck(flags, payload));
 }
 
-Deno.test("any ack round-trips", () => {
-  fc.assert(fc.property(acks, (ack) => {
+Deno.test("any ack round-trips", async () => {
+  await fc.assert(fc.property(acks, (ack) => {
     const { flags, payload } = frameOf(ack);
     assertEquals(decodePublishAck(flags, payload), ack);
     // Trailing bytes are ignored.
@@ -64,8 +64,8 @@ Deno.test("any ack round-trips", () => {
   }));
 });
 
-Deno.test("an ack truncated at any byte is rejected", () => {
-  fc.assert(fc.property(acks, fc.nat(), (ack, place) => {
+Deno.test("an ack truncated at any byte is rejected", async () => {
+  await fc.assert(fc.property(acks, fc.nat(), (ack, place) => {
     const { flags, payload } = frameOf(ack);
     assertEquals(codeOf(flags, payload.subarray(0, place % payload.length)), "incomplete");
   }));

@@ -36,8 +36,8 @@ function frameOf(publish: PublishInput): Frame {
 
 const hex = (bytes: readonly Uint8Array[]): string[] => bytes.map((one) => one.toHex());
 
-Deno.test("any publish round-trips", () => {
-  fc.assert(fc.property(publishes, (publish) => {
+Deno.test("any publish round-trips", async () => {
+  await fc.assert(fc.property(publishes, (publish) => {
     const { flags, payload } = frameOf(publish);
     const frame = decodePublish(flags, payload);
     assertEquals([frame.tenant, frame.namespace, frame.stream], [
@@ -56,8 +56,8 @@ Deno.test("any publish round-trips", () => {
   }));
 });
 
-Deno.test("pre-encoded stream names produce the same frame", () => {
-  fc.assert(fc.property(publishes, (publish) => {
+Deno.test("pre-encoded stream names produce the same frame", async () => {
+  await fc.assert(fc.property(publishes, (publish) => {
     const scope = new ByteWriter(1);
     encodeScope(scope, publish.tenant, publish.namespace, publish.stream);
     const out = new ByteWriter(1);
@@ -80,8 +80,8 @@ function failure(flags: number, payload: Uint8Array): WireError {
   throw new RangeError(`was read: ${payload.toHex()}`);
 }
 
-Deno.test("a truncated publish is rejected, with its request id if readable", () => {
-  fc.assert(fc.property(publishes, fc.nat(), (publish, place) => {
+Deno.test("a truncated publish is rejected, with its request id if readable", async () => {
+  await fc.assert(fc.property(publishes, fc.nat(), (publish, place) => {
     const { flags, payload } = frameOf(publish);
     const length = place % payload.length;
     const error = failure(flags, payload.subarray(0, length));

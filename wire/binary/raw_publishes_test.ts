@@ -44,7 +44,7 @@ Deno.test("the examples of the specification decode and encode", () => {
   }
 });
 
-Deno.test("a raw publish of each type means the same as its JSON", () => {
+Deno.test("a raw publish of each type means the same as its JSON", async () => {
   const bytes = fc.uint8Array({ maxLength: 8 }).map((each) => new Uint8Array(each));
   const members = fc.constantFrom(
     { type: "publish_batch", shard: 2, ack: "none" },
@@ -52,7 +52,7 @@ Deno.test("a raw publish of each type means the same as its JSON", () => {
     { type: "deno.publish_checked", key: hex("6b"), request_id: 2n ** 63n },
   );
   const records = fc.array(fc.tuple(bytes, bytes));
-  fc.assert(fc.property(members, records, fc.boolean(), (members, records, hasBlocks) => {
+  await fc.assert(fc.property(members, records, fc.boolean(), (members, records, hasBlocks) => {
     const payloads = records.map(([payload]) => payload);
     const blocks = hasBlocks && { blocks: records.map(([, block]) => block) };
     const message = { ...members, ...NAMES, payloads, ...blocks } as Message;

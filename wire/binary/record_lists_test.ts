@@ -94,8 +94,8 @@ Deno.test("the examples of the specification decode and encode", () => {
   }
 });
 
-Deno.test("both forms decode to the same message, whose payloads have buffers of their own", () => {
-  fc.assert(fc.property(message, (sent) => {
+Deno.test("both forms decode to the same message, whose payloads have buffers of their own", async () => {
+  await fc.assert(fc.property(message, (sent) => {
     const decoded = decodeWithRecords(payloadOf(sent));
     assertEquals(decoded, decodeMessage(payloadOf(sent, encodeMessage)));
     assert(decoded.type === "group_records" || decoded.type === "stream_records");
@@ -120,9 +120,9 @@ Deno.test("a list that does not fit its message is refused", () => {
   ) assertThrows(() => decodeWithRecords(frame), WireError);
 });
 
-Deno.test("a damaged list is refused, or decodes to a message that can be encoded", () => {
+Deno.test("a damaged list is refused, or decodes to a message that can be encoded", async () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(message, changes, fc.nat(20), (sent, changes, cut) => {
       const frame = payloadOf(sent);
       for (const [at, byte] of changes) frame[at % frame.length] = byte;

@@ -19,8 +19,8 @@ const decodeText = (text: string): Uint8Array | null => {
   return decodeBase64(around, 2, around.length - 2);
 };
 
-Deno.test("base64 output matches the runtime's encoder and round-trips", () => {
-  fc.assert(fc.property(bytes, fc.nat(5), (value, at) => {
+Deno.test("base64 output matches the runtime's encoder and round-trips", async () => {
+  await fc.assert(fc.property(bytes, fc.nat(5), (value, at) => {
     const into = new Uint8Array(at + base64Length(value.length) + 3).fill(0x2a);
     const end = encodeBase64(value, into, at);
     assertEquals(end, at + base64Length(value.length));
@@ -62,13 +62,13 @@ Deno.test("only alphabet characters are accepted, in every position", () => {
   }
 });
 
-Deno.test("arbitrary text decodes as in a strict reference decoder", () => {
+Deno.test("arbitrary text decodes as in a strict reference decoder", async () => {
   const unit = fc.constantFrom(..."ABQgw+/019==-_ \n");
   const text = fc.oneof(
     fc.string({ unit, maxLength: 12 }),
     fc.string({ unit, maxLength: 12 }).map((tail) => LONG + tail),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (input) => {
       let expected: string | null = null;
       // The reference is strict: it accepts only text that an encoder would produce.

@@ -69,8 +69,8 @@ Deno.test("16- and 32-bit integers are checked against their own range", () => {
   assertMalformed(auth('"client_features":99999999999999999999999999999999'));
 });
 
-Deno.test("any u64 decodes exactly", () => {
-  fc.assert(fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (id) => {
+Deno.test("any u64 decodes exactly", async () => {
+  await fc.assert(fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (id) => {
     assertEquals(decodeAs("event_stream_hello", hello(String(id))).subscription_id, id);
   }));
 });

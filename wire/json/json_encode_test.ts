@@ -35,12 +35,12 @@ Deno.test("only quotes, backslashes and control characters are escaped", () => {
   );
 });
 
-Deno.test("a lone surrogate is written as U+FFFD, keeping the JSON valid", () => {
+Deno.test("a lone surrogate is written as U+FFFD, keeping the JSON valid", async () => {
   assertEquals(
     textOf({ type: "error", message: "a\ud800b" }),
     '{"type":"error","message":"a\ufffdb"}',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.nat(0xffff).map((unit) => String.fromCharCode(unit)) }),
       (message) => {

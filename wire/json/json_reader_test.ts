@@ -63,17 +63,17 @@ const value: fc.Arbitrary<string> = fc.jsonValue({ maxDepth: 3 }).map((json) =>
   JSON.stringify(json)
 );
 
-Deno.test("the reader accepts any JSON value, indented or not", () => {
-  fc.assert(fc.property(fc.jsonValue(), fc.nat(3), (json, indent) => {
+Deno.test("the reader accepts any JSON value, indented or not", async () => {
+  await fc.assert(fc.property(fc.jsonValue(), fc.nat(3), (json, indent) => {
     assert(isRead(encoder.encode(JSON.stringify(json, null, indent))));
   }));
 });
 
-Deno.test("random JSON fragments are accepted exactly when JSON.parse accepts them", () => {
+Deno.test("random JSON fragments are accepted exactly when JSON.parse accepts them", async () => {
   const pieces = fc.array(fc.oneof(fragment, value), { maxLength: 8 }).map((parts) =>
     parts.join("")
   );
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, (text) => {
       const bytes = encoder.encode(text);
       assertEquals(isRead(bytes), isAllowed(bytes), text);
@@ -82,10 +82,10 @@ Deno.test("random JSON fragments are accepted exactly when JSON.parse accepts th
   );
 });
 
-Deno.test("JSON with one byte changed, lost or added is read when JSON.parse reads it", () => {
+Deno.test("JSON with one byte changed, lost or added is read when JSON.parse reads it", async () => {
   const change = fc.tuple(value, fc.nat(), fc.nat(255), fc.nat(2));
   let read = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(change, ([text, place, byte, kind]) => {
       const bytes = [...encoder.encode(text)];
       bytes.splice(place % bytes.length, kind === 0 ? 0 : 1, ...(kind === 2 ? [] : [byte]));

@@ -129,8 +129,8 @@ for (const { type, members } of SCHEMAS.values()) {
   const runs = { numRuns: 60 };
   const messages = objectOf(members, "type", type) as fc.Arbitrary<Message>;
 
-  Deno.test(`${type} round-trips`, () => {
-    fc.assert(
+  Deno.test(`${type} round-trips`, async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         const payload = payloadOf(message);
         // The output must also be valid for JSON.parse.
@@ -143,7 +143,7 @@ for (const { type, members } of SCHEMAS.values()) {
     );
   });
 
-  Deno.test(`${type} reads the same in any member order`, () => {
+  Deno.test(`${type} reads the same in any member order`, async () => {
     const input = messages.chain((message) => {
       const cut = membersOf(new TextDecoder().decode(payloadOf(message)));
       const all = fc.array(stranger, { maxLength: 2 }).chain((more) =>
@@ -151,7 +151,7 @@ for (const { type, members } of SCHEMAS.values()) {
       );
       return fc.tuple(fc.constant(message), all, space);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(input, ([message, shuffled, gap]) => {
         const text = `${gap}{${gap}${shuffled.join(`${gap},${gap}`)}${gap}}${gap}`;
         const decoded = decodeMessage(new TextEncoder().encode(text));
@@ -161,8 +161,8 @@ for (const { type, members } of SCHEMAS.values()) {
     );
   });
 
-  Deno.test(`${type} rejects duplicate, missing and null members`, () => {
-    fc.assert(
+  Deno.test(`${type} rejects duplicate, missing and null members`, async () => {
+    await fc.assert(
       fc.property(messages, fc.nat(), (message, choice) => {
         const cut = membersOf(new TextDecoder().decode(payloadOf(message)));
         const member = cut[choice % cut.length]!;

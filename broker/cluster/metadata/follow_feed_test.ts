@@ -62,7 +62,7 @@ const step: fc.Arbitrary<Step> = fc.record({
 
 Deno.test("a table that follows a change feed ends up with the feed's state", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 40 }),
       fc.integer({ min: 1, max: 3 }),
       fc.boolean(),

@@ -126,8 +126,8 @@ class Model {
   }
 }
 
-Deno.test("B11: two stores that share a memory budget behave as one LRU map", () => {
-  fc.assert(fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
+Deno.test("B11: two stores that share a memory budget behave as one LRU map", async () => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
     const memory = new CacheMemory(1000);
     const stores = [new CacheStore(memory), new CacheStore(memory)];
     const model = new Model(1000);

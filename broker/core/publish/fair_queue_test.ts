@@ -99,12 +99,12 @@ const costs = fc.oneof(
   fc.constant(1_000_000),
 );
 
-Deno.test("two backlogged tenants are served the same bytes, within a fixed bound", () => {
+Deno.test("two backlogged tenants are served the same bytes, within a fixed bound", async () => {
   const tenant = fc.record({
     lanes: fc.integer({ min: 1, max: 3 }),
     costs: fc.array(costs, { minLength: 1, maxLength: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(tenant, tenant, fc.boolean(), (a, b, grouped) => {
       const queue = new FairQueue<TestJob>({ share: 1000, executors: 4 });
       const largest = Math.max(...a.costs, ...b.costs) * (grouped ? 3 : 1);
@@ -156,8 +156,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   stepOf(1, "unpark", { lane: fc.nat(7) }),
 );
 
-Deno.test("B8: a shard's publishes each run once, in order, and by one executor at a time", () => {
-  fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
+Deno.test("B8: a shard's publishes each run once, in order, and by one executor at a time", async () => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
     const queue = new FairQueue<TestJob>({ share: 4, executors: 3 });
     const lanes = Array.from({ length: 8 }, (_, at) => queue.lane(`tenant ${at >> 1}`));
     const waiting: number[][] = lanes.map(() => []);
@@ -220,12 +220,12 @@ Deno.test("B8: a shard's publishes each run once, in order, and by one executor 
   }));
 });
 
-Deno.test("B8: a flooding tenant cannot keep a quiet one from being admitted", () => {
+Deno.test("B8: a flooding tenant cannot keep a quiet one from being admitted", async () => {
   const shape = fc.record({
     share: fc.integer({ min: 1, max: 6 }),
     executors: fc.integer({ min: 2, max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       shape,
       fc.array(fc.boolean(), { maxLength: 120, size: "max" }),

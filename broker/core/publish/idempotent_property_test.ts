@@ -128,7 +128,7 @@ class Run {
 
 Deno.test("B13: every batch is in the log once, at its acknowledged offset", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
       const run = new Run();
       run.world = await durable(new SimulatedDisk(), SEGMENT_BYTES);
       for (const step of steps) await run.take(step);

@@ -193,10 +193,10 @@ function checkOutcomes(world: World): void {
   });
 }
 
-Deno.test("B9, B10: every publish gets one accurate outcome and releases its byte budget", () => {
+Deno.test("B9, B10: every publish gets one accurate outcome and releases its byte budget", async () => {
   const steps = fc.array(step, { maxLength: 150, size: "max" });
   const wait = fc.constantFrom(0, 1000, 2000);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), wait, steps, (ingressWait, queueWaitMs, sequence) => {
       const world = new World(ingressWait, queueWaitMs);
       for (const each of sequence) {

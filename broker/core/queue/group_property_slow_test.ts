@@ -312,7 +312,7 @@ class Pair {
 for (const format of ["unified", "legacy"]) {
   Deno.test("QU69 a group matches its model and drains, format " + format, async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
         const world = await GroupWorld.open(0, { ...SETTINGS, mayConvert: format === "unified" });
         const pair = new Pair(world);
         for (const each of steps) {
@@ -329,7 +329,7 @@ for (const format of ["unified", "legacy"]) {
 
 Deno.test("a group of job workers matches its model and drains", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(workerStep, { maxLength: 150, size: "max" }), async (steps) => {
+    fc.property(fc.array(workerStep, { maxLength: 150, size: "max" }), async (steps) => {
       const settings = { ...SETTINGS, maxAttempts: 2, maxInFlight: 5 };
       const world = await GroupWorld.open(0, settings);
       await world.groups.jobs.enable();

@@ -11,8 +11,8 @@ const step = fc.oneof(
   fc.record({ afterMs: fc.nat(GROUP_LINGER_MS), stored: fc.uniqueArray(id) }),
 );
 
-Deno.test("a group counts against the quota only while it has state or was recently used", () => {
-  fc.assert(fc.property(fc.array(step, { size: "medium" }), (steps) => {
+Deno.test("a group counts against the quota only while it has state or was recently used", async () => {
+  await fc.assert(fc.property(fc.array(step, { size: "medium" }), (steps) => {
     const census = new GroupCensus();
     let model: { id: string; by: string | null; untilMs: number }[] = [];
     const find = (id: string) => model.find((group) => group.id === id);

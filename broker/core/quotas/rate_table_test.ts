@@ -15,8 +15,8 @@ const writes = fc.array(
 );
 const ONE_A_SECOND = { publishMsgsPerSec: 1, publishBytesPerSec: 0, publishBurstMs: 1000 };
 
-Deno.test("rates: no interval admits more than the rate allows, plus a burst and one write", () => {
-  fc.assert(fc.property(limits, writes, (limits, writes) => {
+Deno.test("rates: no interval admits more than the rate allows, plus a burst and one write", async () => {
+  await fc.assert(fc.property(limits, writes, (limits, writes) => {
     const table = new RateTable(10, Infinity);
     const admitted: { atMs: number; messages: number; bytes: number }[] = [];
     let nowMs = 0;
@@ -37,8 +37,8 @@ Deno.test("rates: no interval admits more than the rate allows, plus a burst and
   }));
 });
 
-Deno.test("rates: a throttled key is admitted again exactly after the reported wait", () => {
-  fc.assert(fc.property(limits, writes, (limits, writes) => {
+Deno.test("rates: a throttled key is admitted again exactly after the reported wait", async () => {
+  await fc.assert(fc.property(limits, writes, (limits, writes) => {
     const [table, swept] = [new RateTable(10, Infinity), new RateTable(10, Infinity)];
     let nowMs = 0;
     for (const { afterMs, messages, bytes } of writes) {
@@ -59,8 +59,8 @@ Deno.test("rates: a throttled key is admitted again exactly after the reported w
   }));
 });
 
-Deno.test("rates: a writer within its rates is never refused", () => {
-  fc.assert(fc.property(limits, writes, (limits, writes) => {
+Deno.test("rates: a writer within its rates is never refused", async () => {
+  await fc.assert(fc.property(limits, writes, (limits, writes) => {
     const table = new RateTable(10, Infinity);
     let nowMs = 0;
     for (const { messages, bytes } of writes) {

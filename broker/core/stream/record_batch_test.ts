@@ -10,9 +10,9 @@ Deno.test("a batch stores each record as a big-endian u32 length and its bytes",
   assertEquals([batch.count, batch.payloadBytes], [3, 3]);
 });
 
-Deno.test("a batch's records can be read back starting at any of them", () => {
+Deno.test("a batch's records can be read back starting at any of them", async () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
-  fc.assert(fc.property(payloads, fc.nat(20), (records, from) => {
+  await fc.assert(fc.property(payloads, fc.nat(20), (records, from) => {
     const { body, count } = recordBatchOf(records);
     const skip = Math.min(from, count);
     assertEquals(recordsAt(body, skipRecords(body, 0, skip), count - skip), records.slice(skip));

@@ -47,11 +47,11 @@ function textsOf(selected: Envelope | Deferred): string[] {
   );
 }
 
-Deno.test("each reader gets its matches once, in one batch, and a removed reader nothing", () => {
+Deno.test("each reader gets its matches once, in one batch, and a removed reader nothing", async () => {
   const readers = fc.array(
     fc.tuple(fc.array(filters, { minLength: 1, maxLength: 3 }), fc.boolean()),
   );
-  fc.assert(fc.property(readers, fc.array(keys, { minLength: 1 }), (all, published) => {
+  await fc.assert(fc.property(readers, fc.array(keys, { minLength: 1 }), (all, published) => {
     const index = new SubjectReaders<number>();
     all.forEach(([own], reader) => index.add(reader, own));
     all.forEach(([, leaves], reader) => leaves && index.remove(reader));
@@ -69,8 +69,8 @@ Deno.test("each reader gets its matches once, in one batch, and a removed reader
   }));
 });
 
-Deno.test("a tree frees every branch once its filters are removed", () => {
-  fc.assert(fc.property(fc.array(filters), (all) => {
+Deno.test("a tree frees every branch once its filters are removed", async () => {
+  await fc.assert(fc.property(fc.array(filters), (all) => {
     const tree = new SubjectTree<number>();
     all.forEach((filter, value) => tree.add(filter, value));
     all.forEach((filter, value) => tree.remove(filter, value));

@@ -47,7 +47,7 @@ function assertWhole(frames: readonly Uint8Array[], chunkBytes: number, inPlace:
   }));
 }
 
-Deno.test("frames are reassembled and stay intact however the input is split", () => {
+Deno.test("frames are reassembled and stay intact however the input is split", async () => {
   const small = VECTORS.map(({ frame }) => frame);
   const large = frameOf(new Uint8Array(300_000).map((_, at) => at * 7));
   for (const chunkBytes of [1, 11, 12, 13, 100]) {
@@ -56,7 +56,7 @@ Deno.test("frames are reassembled and stay intact however the input is split", (
   const pieces = fc.integer({ min: 5000, max: 700_000 });
   const check = (chunkBytes: number, inPlace: boolean) =>
     assertWhole([...small, large, large, ...small], chunkBytes, inPlace);
-  fc.assert(fc.property(pieces, fc.boolean(), check), { numRuns: 20 });
+  await fc.assert(fc.property(pieces, fc.boolean(), check), { numRuns: 20 });
 });
 
 Deno.test("small frames that are read in place share a buffer", () => {

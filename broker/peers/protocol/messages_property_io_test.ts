@@ -137,9 +137,9 @@ Deno.test("the property test's generators cover every message kind", () => {
 });
 
 for (const [kinds, members] of MEMBERS) {
-  Deno.test(`messages of kind ${kinds.join(", ")} survive a round trip`, () => {
+  Deno.test(`messages of kind ${kinds.join(", ")} survive a round trip`, async () => {
     const messages = object({ kind: fc.constantFrom(...kinds), ...members });
-    fc.assert(fc.property(safe, fc.option(safe), messages, (correlation, life, written) => {
+    await fc.assert(fc.property(safe, fc.option(safe), messages, (correlation, life, written) => {
       const message = written as unknown as PeerMessage;
       const incarnation = "shard" in message ? life : null;
       const out = new ByteWriter(1);

@@ -142,7 +142,7 @@ Deno.test("an overlong error detail is truncated at a character boundary", () =>
   assertEquals("detail" in message && message.detail, "a" + "é".repeat(255));
 });
 
-Deno.test("random bytes either decode or are rejected", () => {
+Deno.test("random bytes either decode or are rejected", async () => {
   const kinds = [...new Set(VECTORS.map(({ kind }) => kind))];
   const random = fc.record({
     kind: fc.constantFrom(...kinds),
@@ -158,7 +158,7 @@ Deno.test("random bytes either decode or are rejected", () => {
     body[at % body.length] = byte;
     return { kind, body };
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(random, damaged), (frame) => {
       try {
         decodeFrame(frame);
@@ -170,8 +170,8 @@ Deno.test("random bytes either decode or are rejected", () => {
   );
 });
 
-Deno.test("a stream of random bytes fails at its first header", () => {
-  fc.assert(fc.property(fc.uint8Array({ minLength: 12, maxLength: 64 }), (bytes) => {
+Deno.test("a stream of random bytes fails at its first header", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ minLength: 12, maxLength: 64 }), (bytes) => {
     const reader = new PeerFrameReader();
     const space = reader.space();
     space.set(bytes);

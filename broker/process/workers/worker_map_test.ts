@@ -18,9 +18,9 @@ function shardsOf(name: string, shards: number): NamedShard[] {
   );
 }
 
-Deno.test("every shard has exactly one worker, and all workers agree on it", () => {
+Deno.test("every shard has exactly one worker, and all workers agree on it", async () => {
   const names = fc.stringMatching(/^[a-z]{1,12}$/);
-  fc.assert(fc.property(names, fc.integer({ min: 1, max: 64 }), (name, workers) => {
+  await fc.assert(fc.property(names, fc.integer({ min: 1, max: 64 }), (name, workers) => {
     const addresses = Array.from({ length: workers }, (_, at) => `broker:${5000 + at}`);
     const maps = addresses.map((_, self) => new WorkerMap(self, workers));
     for (const map of maps) map.setAddresses(addresses);

@@ -35,7 +35,7 @@ const append = fc.oneof(
 );
 
 Deno.test("records cached in memory for replication equal those in the log", async () => {
-  await fc.assert(fc.asyncProperty(fc.array(append, { maxLength: 6 }), async (appends) => {
+  await fc.assert(fc.property(fc.array(append, { maxLength: 6 }), async (appends) => {
     const { log } = await openLog();
     const recent = new RecentRecords({ bytes: 0 });
     log.onAppend = (first, records) => recent.add(first, records);

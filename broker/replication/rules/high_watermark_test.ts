@@ -22,9 +22,9 @@ Deno.test("an old generation's record commits only once a current one does (Raft
   assertEquals(highWatermark({ ...held, confirmed: [7, 7, 7] }), 7);
 });
 
-Deno.test("a majority always holds everything below the high watermark", () => {
+Deno.test("a majority always holds everything below the high watermark", async () => {
   const positions = fc.array(fc.nat(20), { minLength: 1, maxLength: 7 });
-  fc.assert(fc.property(positions, fc.nat(3), fc.nat(20), (confirmed, silent, start) => {
+  await fc.assert(fc.property(positions, fc.nat(3), fc.nat(20), (confirmed, silent, start) => {
     const voters = confirmed.length + silent;
     const watermark = highWatermark({ confirmed, voters, start });
     const holders = confirmed.filter((position) => position >= watermark).length;

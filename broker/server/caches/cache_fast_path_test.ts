@@ -46,11 +46,11 @@ const request: fc.Arbitrary<CacheGetMessage | CachePutMessage | CacheDeleteMessa
   ),
 );
 
-Deno.test("the cache fast path parses and responds exactly like the general codec", () => {
+Deno.test("the cache fast path parses and responds exactly like the general codec", async () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   let read = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(request, fc.option(value), (message, found) => {
       const payload = payloadOf(message);
       if (!quick.read(payload, into)) return;
@@ -96,10 +96,10 @@ Deno.test("a cache hit is returned as raw bytes if the get asks for that", () =>
   assertEquals(answer("cache_delete", "1", found), "codec");
 });
 
-Deno.test("the cache fast path declines a corrupt request or agrees with the general codec", () => {
+Deno.test("the cache fast path declines a corrupt request or agrees with the general codec", async () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
-  fc.assert(
+  await fc.assert(
     fc.property(request, fc.nat(), fc.nat({ max: 255 }), fc.nat(), (message, at, byte, cut) => {
       const whole = payloadOf(message);
       const damaged = whole.slice(0, cut % 3 === 0 ? cut % (whole.length + 1) : whole.length);
@@ -157,9 +157,9 @@ Deno.test("the cache fast path reads the TTL of a raw put and of one in base64",
   }
 });
 
-Deno.test("every get, put and delete has the scope hash of its cache", () => {
+Deno.test("every get, put and delete has the scope hash of its cache", async () => {
   const name = fc.oneof(key, fc.constant('a"b'), fc.constant("long".repeat(300)));
-  fc.assert(fc.property(request, name, name, (message, namespace, cache) => {
+  await fc.assert(fc.property(request, name, name, (message, namespace, cache) => {
     const { scopeHash } = new QuickCache(TENANT, namespace, cache);
     for (const encode of [encodeMessage, encodeWithRawValue]) {
       assertEquals(scopeHashOf(payloadOf({ ...message, namespace, cache }, encode)), scopeHash);
@@ -167,12 +167,12 @@ Deno.test("every get, put and delete has the scope hash of its cache", () => {
   }));
 });
 
-Deno.test("a raw put means what its JSON does, and a damaged one is never misread", () => {
+Deno.test("a raw put means what its JSON does, and a damaged one is never misread", async () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   const puts = request.filter(({ type }) => type === "cache_put");
   let read = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(puts, fc.nat(), fc.nat(255), (message, at, byte) => {
       const whole = payloadOf(message, encodeWithRawValue);
       assertEquals(decodeRawPut(whole), decodeMessage(payloadOf(message)));

@@ -39,13 +39,13 @@ function openStream() {
 
 const namesOf = (length: number) => Array.from({ length }, (_, at) => `cache-${at}`);
 
-Deno.test("a stream's caches and permissions equal a new lookup after any changes", () => {
+Deno.test("a stream's caches and permissions equal a new lookup after any changes", async () => {
   const step = fc.record({
     action: fc.constantFrom("add", "remove", "use", "use", "read", "read"),
     namespace: fc.constantFrom("ns", "other"),
     name: fc.constantFrom("a", "a/b", "b"),
   });
-  fc.assert(fc.property(fc.array(step, { maxLength: 100, size: "max" }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 100, size: "max" }), (steps) => {
     const { used, add, remove, read, assertCurrent } = openStream();
     /** The existing caches that were used since the catalog changed. */
     const remembered = new Set<string>();

@@ -70,10 +70,10 @@ Deno.test("a watch resumes at a lag notice's offset, and a shard move never rewi
   assertEquals(position.start, from(30n));
 });
 
-Deno.test("each change is delivered once and in order across any interruption", () => {
+Deno.test("each change is delivered once and in order across any interruption", async () => {
   const log = fc.uniqueArray(fc.bigInt({ min: 0n, max: 60n }), { maxLength: 30 });
   const cuts = fc.array(fc.nat({ max: 8 }), { maxLength: 8 });
-  fc.assert(fc.property(log, cuts, (offsets, lengths) => {
+  await fc.assert(fc.property(log, cuts, (offsets, lengths) => {
     const all = offsets.toSorted((a, b) => Number(a - b));
     const position = new WatchPosition(from(0n));
     const news: bigint[] = [];

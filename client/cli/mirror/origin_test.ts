@@ -38,9 +38,9 @@ const name = fc.oneof(fc.constant(ORIGIN_HEADER), fc.string({ unit: "grapheme", 
 const headers = fc.array(fc.tuple(name, bytes).map(([name, value]) => ({ name, value })));
 const blocks = fc.tuple(fc.option(bytes, { nil: undefined }), headers);
 
-Deno.test("rule 3: a copy names its original, but only at its own offset", () => {
+Deno.test("rule 3: a copy names its original, but only at its own offset", async () => {
   const originals = fc.array(fc.tuple(number, number, blocks), { minLength: 1 });
-  fc.assert(fc.property(originals, number, (originals, start) => {
+  await fc.assert(fc.property(originals, number, (originals, start) => {
     const records = originals.map(([offset, micros, [key, headers]]) => {
       return recordOf(offset, { key, headers }, micros);
     });
@@ -59,8 +59,10 @@ Deno.test("rule 3: a copy names its original, but only at its own offset", () =>
   }));
 });
 
-Deno.test("no header that an application sends makes `originOf` fail", () => {
-  fc.assert(fc.property(blocks, ([key, headers]) => !originOf(recordOf(1, { key, headers }))));
+Deno.test("no header that an application sends makes `originOf` fail", async () => {
+  await fc.assert(
+    fc.property(blocks, ([key, headers]) => !originOf(recordOf(1, { key, headers }))),
+  );
 });
 
 Deno.test("a page is copied up to its first job, and a published id is no job", () => {
@@ -81,9 +83,9 @@ Deno.test("`without` leaves out the subjects that match", () => {
   assertEquals(kept, ["a", "b.x.y", "c"]);
 });
 
-Deno.test("in more shards, a record is copied to its key's shard, or stops the wrong one", () => {
+Deno.test("in more shards, a record is copied to its key's shard, or stops the wrong one", async () => {
   const token = bytes.map((token) => token.filter((byte) => byte !== 0x2e));
-  fc.assert(fc.property(token, fc.constantFrom(0, 2), (token, keyToken) => {
+  await fc.assert(fc.property(token, fc.constantFrom(0, 2), (token, keyToken) => {
     const key = Uint8Array.of(...utf8("accounts."), ...token, ...utf8(".paid"));
     const home = shardForKey(keyToken === 0 ? key : token, 6);
     for (let shard = 0; shard < 6; shard++) {
@@ -99,7 +101,7 @@ Deno.test("a translated position neither skips nor repeats a record", async () =
   // A step is the distance to the next original, or 0 for an offset that holds no record.
   const steps = fc.array(fc.nat(3), { maxLength: 60, size: "max" });
   const cases = fc.tuple(steps, fc.nat(3), fc.nat(60), fc.nat(60), fc.nat(130));
-  await fc.assert(fc.asyncProperty(cases, async ([steps, foreign, oldest, later, wanted]) => {
+  await fc.assert(fc.property(cases, async ([steps, foreign, oldest, later, wanted]) => {
     const cluster = new MemoryCluster();
     const log = cluster.create("orders");
     let original = -1;

@@ -19,12 +19,12 @@ Deno.test("a thrown object is described by its contents", () => {
   assertEquals(describeError(circular).detail, "declined");
 });
 
-Deno.test("describeError never throws", () => {
+Deno.test("describeError never throws", async () => {
   const { proxy, revoke } = Proxy.revocable({}, {});
   revoke();
   const odd = fc.constantFrom<() => unknown>(() => proxy, () => Symbol(), () => "\ud800");
   const plain = fc.anything({ withNullPrototype: true, withBigInt: true }).map((it) => () => it);
-  fc.assert(fc.property(fc.oneof(odd, plain), (thrown) => {
+  await fc.assert(fc.property(fc.oneof(odd, plain), (thrown) => {
     assert(describeError(thrown()).detail.isWellFormed());
   }));
 });

@@ -36,9 +36,9 @@ Deno.test("a copy keeps the short members of a large one", () => {
   assertEquals([error.response, error.message.length, isExact], [{ status: 402 }, 2000, false]);
 });
 
-Deno.test("any value can be thrown, and plain data comes back equal", () => {
+Deno.test("any value can be thrown, and plain data comes back equal", async () => {
   const anything = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true });
-  fc.assert(fc.property(anything, (value) => {
+  await fc.assert(fc.property(anything, (value) => {
     copyOf(value);
     copyOf(Object.assign(new Error("", { cause: value }), { value }));
   }));

@@ -149,7 +149,8 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     body: NodePatchBody,
     answers: { 200: json(NodeBody, "The node") },
   }, async ({ path: { node: node_id }, body: { lifecycle, ...patch }, request }) => {
-    await checkRegistered(context, node_id, { ...await request.req.json().catch(() => ({})) });
+    const asked = await request.req.json<object>().catch(() => ({}));
+    await checkRegistered(context, node_id, { ...asked });
     if (lifecycle === "live") await forgetDrain(context, node_id);
     const life = lifecycle === undefined ? {} : { lifecycle };
     const node = await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;

@@ -198,7 +198,7 @@ function addKind(
     // from earlier releases with the same result.
     await store.barrier();
     const current = tableOf().get(keyOf(tenant_id, names.namespace, names[kind]));
-    const asked = await request.req.json().catch(() => ({}));
+    const asked = await request.req.json<object>().catch(() => ({}));
     const [fixed] = current === undefined ? [] : fixedFieldsIn(current, { ...asked });
     if (fixed !== undefined) {
       const advice = `create a new ${kind}, or delete this one first`;

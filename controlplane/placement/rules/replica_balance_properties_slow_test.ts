@@ -84,7 +84,7 @@ function hasRoom(cluster: SizedCluster, name: string, id: string): boolean {
   return cluster.held(id) + cluster.sizes.get(name)! <= 0.9 * cluster.disks.get(id)!;
 }
 
-Deno.test("balancing comes to rest, and keeps redundancy, zones, regions and free space", () => {
+Deno.test("balancing comes to rest, and keeps redundancy, zones, regions and free space", async () => {
   const property = fc.property(growth, (given) => {
     const cluster = grown(given);
     run(cluster, (before, after, newcomer) => {
@@ -96,10 +96,10 @@ Deno.test("balancing comes to rest, and keeps redundancy, zones, regions and fre
       assert(after.move_reason !== "balance" || hasRoom(cluster, after.stream, newcomer));
     });
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-Deno.test("at rest, no move brings the fullest and the emptiest machine much closer", () => {
+Deno.test("at rest, no move brings the fullest and the emptiest machine much closer", async () => {
   const property = fc.property(growth, (given) => {
     const cluster = grown(given);
     cluster.settle();
@@ -124,7 +124,7 @@ Deno.test("at rest, no move brings the fullest and the emptiest machine much clo
       assert(left > 0.8 * gap || left < -0.49 * gap, `${stream} would leave ${left} of ${gap}`);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 /** The GiB that balancing copies, that its new replicas hold, and that the machines gain by it. */
@@ -149,7 +149,7 @@ function costOf(given: Growth): { copied: number; kept: number; gained: number }
 
 // Shards cannot be split, so a single fleet may have to trade a large one for several small ones.
 // That copies much and gains little, so the gain is judged over all fleets.
-Deno.test("balancing copies at most twice the bytes that its result needs", () => {
+Deno.test("balancing copies at most twice the bytes that its result needs", async () => {
   const total = { copied: 0, gained: 0 };
   const property = fc.property(growth, (given) => {
     const { copied, kept, gained } = costOf(given);
@@ -157,18 +157,18 @@ Deno.test("balancing copies at most twice the bytes that its result needs", () =
     total.copied += copied;
     total.gained += gained;
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
   assert(total.copied <= total.gained, `${total.copied} GiB shifted ${total.gained}`);
 });
 
-Deno.test("each of a fixed sample of fleets copies at most twice what its machines gain", () => {
-  for (const given of fc.sample(growth, { ...RUNS, seed: 1 })) {
+Deno.test("each of a fixed sample of fleets copies at most twice what its machines gain", async () => {
+  for (const given of await fc.sample(growth, { ...RUNS, seed: 1 })) {
     const { copied, gained } = costOf(given);
     assert(copied <= 2 * gained, `${copied} GiB were copied to shift ${gained}`);
   }
 });
 
-Deno.test("balancing rests while retention swings the sizes on nearly empty disks", () => {
+Deno.test("balancing rests while retention swings the sizes on nearly empty disks", async () => {
   const periods = fc.array(fc.integer({ min: 3, max: 12 }), { minLength: 6, maxLength: 16 });
   const property = fc.property(fc.integer({ min: 4, max: 6 }), periods, (machines, periods) => {
     const cluster = new SizedCluster();
@@ -184,10 +184,10 @@ Deno.test("balancing rests while retention swings the sizes on nearly empty disk
     }
     assert(copies <= 2, `${copies} copies on the second day`);
   });
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });
 
-Deno.test("growing streams fill no small disk while large ones have space", () => {
+Deno.test("growing streams fill no small disk while large ones have space", async () => {
   const property = fc.property(
     fc.integer({ min: 1, max: 3 }),
     fc.integer({ min: 21, max: 30 }),
@@ -204,5 +204,5 @@ Deno.test("growing streams fill no small disk while large ones have space", () =
       for (const [id, disk] of cluster.disks) assert(cluster.held(id) < 0.8 * disk, id);
     },
   );
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });

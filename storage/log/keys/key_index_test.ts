@@ -62,10 +62,10 @@ async function findAfterOpening(disk: SimulatedDisk, from?: number): Promise<num
   return await find(log, from).finally(() => log.close());
 }
 
-Deno.test("a hash never rules out a key that a filter matches", () => {
+Deno.test("a hash never rules out a key that a filter matches", async () => {
   const tokens = fc.array(fc.constantFrom("a", "b", "é", "*x"), { minLength: 1, maxLength: 7 });
   const stars = fc.array(fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(tokens, stars, fc.nat(10), (key, isStar, restAt) => {
       const filter = key.slice(0, restAt + 1)
         .map((token, at) => at === restAt ? ">" : isStar[at] ? "*" : token);

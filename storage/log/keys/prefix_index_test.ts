@@ -66,9 +66,9 @@ async function bytesRead(disk: SimulatedDisk, work: () => Promise<unknown>): Pro
   return bytes;
 }
 
-Deno.test("a table never rules out a key that a filter matches", () => {
+Deno.test("a table never rules out a key that a filter matches", async () => {
   const tokens = fc.array(fc.constantFrom("a", "b", "é", "*x"), { minLength: 1, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(tokens, fc.nat(25), fc.constantFrom("*", ">"), (key, wildAt, wildcard) => {
       const filter = key.map((token, at) => at === wildAt ? wildcard : token);
       const hash = prefixHash(filter.slice(0, wildcard === ">" ? wildAt + 1 : 99).join("."));
@@ -226,7 +226,7 @@ const STEPS = fc.array(
 
 Deno.test("the index agrees with a scan through truncation, retention and crashes", async () => {
   let indexedRuns = 0;
-  const property = fc.asyncProperty(STEPS, async (steps) => {
+  const property = fc.property(STEPS, async (steps) => {
     let disk = new SimulatedDisk();
     let log = await open(disk, SMALL);
     let hasIndexed = false;

@@ -34,7 +34,7 @@ Deno.test("a replay skips no matching change, also while the log grows", async (
   const text = fc.string({ unit: fc.constantFrom("a", "b", "é", "\u{1f600}"), maxLength: 4 });
   const filter = fc.oneof(fc.record({ key: text }), fc.record({ prefix: text }));
   const step = fc.record({ key: text, others: fc.nat(300), filter, back: fc.nat(600) });
-  await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
     const keys: string[] = [];
     const changed = new ChangedKeys(sourceOf(keys));
     for (const { key, others, filter, back } of steps) {

@@ -63,9 +63,9 @@ Deno.test("hot keys outlast a scan of several times the cache's size, but not fo
   assertEquals([survivors(5000, 0), survivors(3000, 1), survivors(20_000, 0)], [100, 100, 0]);
 });
 
-Deno.test("every evictable row is chosen once, and no other", () => {
+Deno.test("every evictable row is chosen once, and no other", async () => {
   const rows = fc.array(fc.record({ uses: fc.nat(12), isPinned: fc.boolean() }), { size: "large" });
-  fc.assert(fc.property(rows, (rows) => {
+  await fc.assert(fc.property(rows, (rows) => {
     const clock = new EvictionClock();
     for (const [row, { uses }] of rows.entries()) {
       clock.added();

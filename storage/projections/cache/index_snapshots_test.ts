@@ -107,7 +107,7 @@ Deno.test("S18: log truncation and bad index snapshots never corrupt a cache's i
     pick: fc.nat(),
   });
   let restored = 0;
-  const property = fc.asyncProperty(fc.array(step, { minLength: 25 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 25 }), async (steps) => {
     await using shard = await Shard.open();
     const { log, disk } = shard;
     const files: Uint8Array[] = [];

@@ -38,7 +38,7 @@ class CountingTable extends KeyTable {
   }
 }
 
-Deno.test("a listing equals the sorted keys, whatever was added and removed between pages", () => {
+Deno.test("a listing equals the sorted keys, whatever was added and removed between pages", async () => {
   const units = ["\0", "a", "b", "é", "\uD83D", "\uFFFF"];
   const keyOf = (n: number): string => n === 0 ? "" : keyOf((n - 1) / 6 | 0) + units[(n - 1) % 6];
   const step = fc.record({
@@ -49,7 +49,7 @@ Deno.test("a listing equals the sorted keys, whatever was added and removed betw
     after: fc.option(fc.nat(1500).map(keyOf), { nil: undefined }),
     limit: fc.nat(800),
   });
-  fc.assert(fc.property(fc.array(step, { minLength: 12 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { minLength: 12 }), (steps) => {
     const [table, model] = [new CountingTable(), new Set<string>()];
     for (const { kind, from, count, prefix, after, limit } of steps) {
       for (let at = from; at < from + count; at++) {

@@ -17,7 +17,7 @@ const step = fc.record({
   bytes: fc.constantFrom(...SIZES),
 });
 
-Deno.test("a key table behaves like an LRU map", () => {
+Deno.test("a key table behaves like an LRU map", async () => {
   const property = fc.property(fc.array(step, { maxLength: 40, size: "max" }), (steps) => {
     const values = new HeldValues();
     const table: KeyTable = new KeyTable(1, values, (row) => table.remove(row));
@@ -47,7 +47,7 @@ Deno.test("a key table behaves like an LRU map", () => {
       assert(value.every((byte) => byte === number % 256));
     }
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
 Deno.test("mostly empty value buffers are freed, and values read earlier stay intact", () => {

@@ -6,10 +6,10 @@ import { CacheEntry } from "./cache_entry.ts";
 import { keyHash } from "./key_bytes.ts";
 import { PackedEntries } from "./packed_entries.ts";
 
-Deno.test("the compact cache index behaves like a map while it grows and shrinks", () => {
+Deno.test("the compact cache index behaves like a map while it grows and shrinks", async () => {
   const key = fc.oneof(fc.nat(300).map(String), fc.string({ unit: "binary", maxLength: 3 }));
   const keys = fc.array(key, { maxLength: 600, size: "max" });
-  fc.assert(fc.property(keys, keys, (added, removed) => {
+  await fc.assert(fc.property(keys, keys, (added, removed) => {
     const [packed, model] = [new PackedEntries(), new Map<string, CacheEntry>()];
     const take = (key: string) => {
       const entry = model.get(key);

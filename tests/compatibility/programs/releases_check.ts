@@ -41,10 +41,20 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   );
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
+  await takeFastCheck(release, tree);
   if (!hasOwnClient) return;
   await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);
+}
+
+/** Gives `tree` the version of fast-check that the release's tests were written for. */
+async function takeFastCheck(release: string, tree: string): Promise<void> {
+  const specifier = /npm:fast-check@[\d.]+/;
+  const [released] = specifier.exec(await run(ROOT, `git show '${release}:deno.json'`))!;
+  const manifest = await Deno.readTextFile(`${tree}/deno.json`);
+  await Deno.writeTextFile(`${tree}/deno.json`, manifest.replace(specifier, released));
+  await run(tree, `'${Deno.execPath()}' install --quiet --frozen=false`);
 }
 
 /** The test files at or below `paths`, without those that only repeat one of today's. */

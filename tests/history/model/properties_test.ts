@@ -12,14 +12,14 @@ import { lineOf, parseHistory } from "../text.ts";
 const seeds = fc.integer();
 const sizes = fc.integer({ min: 0, max: 600 });
 
-Deno.test("a correct broker's history has no violations", () => {
-  fc.assert(fc.property(seeds, sizes, (seed, size) => {
+Deno.test("a correct broker's history has no violations", async () => {
+  await fc.assert(fc.property(seeds, sizes, (seed, size) => {
     assertEquals(violationsOf(modelHistory(new Random(seed), size)), []);
   }));
 });
 
-Deno.test("a history round-trips through its text format", () => {
-  fc.assert(
+Deno.test("a history round-trips through its text format", async () => {
+  await fc.assert(
     fc.property(seeds, sizes, (seed, size) => {
       const history = modelHistory(new Random(seed), size);
       assertEquals(parseHistory(history.map(lineOf).join("\n")), history);
@@ -29,9 +29,9 @@ Deno.test("a history round-trips through its text format", () => {
 });
 
 for (const [name, { rule, plant }] of Object.entries(MUTATIONS)) {
-  Deno.test(`${rule} detects ${name}`, () => {
+  Deno.test(`${rule} detects ${name}`, async () => {
     let planted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const random = new Random(seed);
         const history = plant(modelHistory(random, 400), random);

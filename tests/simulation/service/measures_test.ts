@@ -59,8 +59,8 @@ Deno.test("a read sees the last put, or one whose outcome is unknown", () => {
   assertEquals(wrongReads(samples(...puts, { key: "b", readFrom: 0 })), []);
 });
 
-Deno.test("a printed plan can be given to --plan, and a wrong one is refused", () => {
-  fc.assert(fc.property(fc.nat(), fc.nat(), (seed, other) => {
+Deno.test("a printed plan can be given to --plan, and a wrong one is refused", async () => {
+  await fc.assert(fc.property(fc.nat(), fc.nat(), (seed, other) => {
     assertEquals(planOf(other, parsePlan(formatPlan(planOf(seed)))), planOf(seed));
   }));
   for (const text of ["size=1", "rate=0", "rate=x", "kinds=get+add", "disturbance=flood"]) {

@@ -137,6 +137,11 @@ const rules = {
       ),
   ),
 
+  "awaited-properties": rule(() => true, (report) => ({
+    'ExpressionStatement > CallExpression[callee.object.name="fc"][callee.property.name="assert"]':
+      (node: Node) => report(node, "await fc.assert, or the test ends before its property has run"),
+  })),
+
   "only-reexports": rule((path) => /^[a-z]+\/(?:[a-z]+\/)*mod\.ts$/.test(path), (report) => ({
     Program({ body }) {
       for (const node of body) {

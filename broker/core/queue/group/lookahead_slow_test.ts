@@ -79,7 +79,7 @@ const JOB: fc.Arbitrary<[key: number | null, priority: number]> = fc.oneof(
 
 Deno.test("a backlog never hides the highest-priority job that key order lets run", async () => {
   const steps = fc.array(fc.option(JOB, { freq: 3 }), { size: "large" });
-  await fc.assert(fc.asyncProperty(steps, fc.boolean(), async (steps, isBoundByLanes) => {
+  await fc.assert(fc.property(steps, fc.boolean(), async (steps, isBoundByLanes) => {
     const [waiting, lanes] = isBoundByLanes ? [1000, 2] : [2, 1000];
     const { add, take, settle, heads } = model({ waiting, lanes, ahead: 1000 });
     for (const step of [...steps, ...steps.map(() => null)]) {
@@ -100,7 +100,7 @@ Deno.test("a backlog never hides the highest-priority job that key order lets ru
 Deno.test("key order holds and no job is lost when the in-memory job queues are tiny", async () => {
   const action = fc.constantFrom("add", "add", "add", "take", "take", "finish", "retry", "cancel");
   const steps = fc.array(fc.tuple(action, JOB, fc.nat(99)), { size: "large" });
-  await fc.assert(fc.asyncProperty(steps, async (steps) => {
+  await fc.assert(fc.property(steps, async (steps) => {
     const { jobs, add, take, settle, heads } = model({ waiting: 3, lanes: 2, ahead: 2 });
     const having = (state: string) => jobs.filter((job) => job.state === state);
     const takeInOrder = async () => {

@@ -154,7 +154,7 @@ for (const [name, order] of Object.entries({ subject: ORDERED, shard: BY_SHARD }
   Deno.test(`the view of a group ordered by ${name} equals one pass over the log`, async () => {
     const settings = fc.constantFrom(order, { ...order, subjects: ["a.*"] });
     let followed = 0;
-    const property = fc.asyncProperty(settings, STEPS, async (settings, steps) => {
+    const property = fc.property(settings, STEPS, async (settings, steps) => {
       followed += await compareViews(settings, steps);
     });
     await fc.assert(property, { numRuns: 60 });
@@ -164,10 +164,11 @@ for (const [name, order] of Object.entries({ subject: ORDERED, shard: BY_SHARD }
 
 Deno.test("that comparison fails for a group with a weaker order", async () => {
   for (const settings of [{}, ORDERED]) {
-    const property = fc.asyncProperty(STEPS, async (steps) => {
+    const property = fc.property(STEPS, async (steps) => {
       await compareViews(settings, steps, settings === ORDERED);
     });
-    assert((await fc.check(property, { endOnFailure: true })).failed);
+    const run = () => fc.assert(property, { endOnFailure: true });
+    await assertRejects(run, Error, "Property failed");
   }
 });
 
@@ -524,6 +525,6 @@ groupTest("a group reads nothing ahead once that budget is used up", 0, async (w
 });
 
 groupTest("subjects in random order are not read with their pages", 0, async (world) => {
-  const users = fc.sample(fc.noBias(fc.nat(499)), { numRuns: 8000, seed: 1 });
+  const users = await fc.sample(fc.noBias(fc.nat(499)), { numRuns: 8000, seed: 1 });
   assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`)), 14);
 });

@@ -56,7 +56,7 @@ Deno.test("deliveries, counts and lists follow the priorities of the waiting job
   const priority = fc.constantFrom(...PRIORITIES);
   const steps = fc.array(fc.tuple(action, priority, fc.nat(99)), { minLength: 30, maxLength: 40 });
   await fc.assert(
-    fc.asyncProperty(steps, async (steps) => {
+    fc.property(steps, async (steps) => {
       const world = await GroupWorld.open();
       const priorities: number[] = [];
       let waiting: number[] = [];

@@ -7,7 +7,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, claim, keyed } from "../testing/job_fixture.ts";
 import { GroupTracker } from "./group_tracker.ts";
 
-Deno.test("every job that has a slot keeps running, although all of them resume at once", () => {
+Deno.test("every job that has a slot keeps running, although all of them resume at once", async () => {
   const scenes = fc.record({
     keys: fc.array(fc.constantFrom(null, 1, 2, 3), { minLength: 1, maxLength: 10 }),
     perKey: fc.constantFrom(null, Infinity, 1, 2, 20),
@@ -15,7 +15,7 @@ Deno.test("every job that has a slot keeps running, although all of them resume 
     isScarce: fc.boolean(),
     slots: fc.integer({ min: 1, max: 3 }),
   });
-  fc.assert(fc.property(scenes, ({ keys, perKey, countsOnlyRunning, isScarce, slots }) => {
+  await fc.assert(fc.property(scenes, ({ keys, perKey, countsOnlyRunning, isScarce, slots }) => {
     const start = { committed: 0, inheritedBelow: 0, owed: [], maxAttempts: 5, maxInFlight: 99 };
     const tracker = new GroupTracker(start, {
       changed() {},

@@ -50,7 +50,7 @@ Deno.test("any selection of completed jobs is a slice of them by their end", asy
     prunes: fc.nat(30),
   });
   await fc.assert(
-    fc.asyncProperty(selections, async ({ prunes, ...selection }) => {
+    fc.property(selections, async ({ prunes, ...selection }) => {
       const { limit, skip, isDescending } = selection;
       const offsets = (isDescending ? ended.toReversed() : ended).slice(skip, skip + limit);
       assertEquals(await select(world, selection), { count: ended.length, offsets });

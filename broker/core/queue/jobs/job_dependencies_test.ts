@@ -42,7 +42,7 @@ Deno.test("a table equals its changes in order, through races and crashes", asyn
     value: fc.uint8Array({ maxLength: 3 }),
   });
   const round = fc.tuple(fc.array(fc.array(change, { maxLength: 4 })), fc.boolean());
-  const property = fc.asyncProperty(fc.array(round, { maxLength: 4 }), async (rounds) => {
+  const property = fc.property(fc.array(round, { maxLength: 4 }), async (rounds) => {
     const world = await waiting();
     const model = new Map<string, DependencyChange>();
     const shown = ({ source, id, tag, state, value }: Omit<DependencyChange, "from">) =>

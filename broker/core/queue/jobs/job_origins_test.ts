@@ -4,9 +4,9 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { JobOrigins } from "./job_origins.ts";
 
-Deno.test("a job keeps its origin, and has none while an older client uses the shard", () => {
+Deno.test("a job keeps its origin, and has none while an older client uses the shard", async () => {
   const event = fc.constantFrom("add", "older add", "a day", "failover");
-  fc.assert(fc.property(fc.array(event, { maxLength: 2000, size: "max" }), (events) => {
+  await fc.assert(fc.property(fc.array(event, { maxLength: 2000, size: "max" }), (events) => {
     let [stored, nowMs, olderMs] = [undefined as ReturnType<JobOrigins["plan"]>, 0, -1];
     const lead = () => Object.assign(new JobOrigins(() => stored, () => nowMs), { own: "k" });
     let origins = lead();

@@ -13,7 +13,7 @@ Deno.test("operations on a key run one at a time, in the order of their calls", 
   const pause = async (turns: number) => {
     for (let turn = 0; turn < turns; turn++) await null;
   };
-  await fc.assert(fc.asyncProperty(fc.array(operation), fc.boolean(), async (operations, asks) => {
+  await fc.assert(fc.property(fc.array(operation), fc.boolean(), async (operations, asks) => {
     const locks = new KeyLocks();
     const [ended, runs] = [new Set<number>(), [] as Promise<void>[]];
     for (const [index, { keys, gap, turns }] of operations.entries()) {

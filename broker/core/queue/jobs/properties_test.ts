@@ -21,7 +21,7 @@ const name = fc.string({ unit: "grapheme", minLength: 1 });
 const priority = fc.oneof(fc.nat(7), fc.integer());
 const [attempts, request] = [fc.nat(0xffff), fc.nat(0xffff_ffff)];
 
-Deno.test("a job's metadata header round-trips; the key and other headers are unchanged", () => {
+Deno.test("a job's metadata header round-trips; the key and other headers are unchanged", async () => {
   const stamp = { kind: fc.nat(2), name, priority, attempts, request, timeMs: time, link: time };
   // Three metadata blocks: empty, one header, and a key with two headers.
   const blocks = [
@@ -33,7 +33,7 @@ Deno.test("a job's metadata header round-trips; the key and other headers are un
   // A producer's stamp has no link: its place holds the length of the name, if a schedule follows.
   const stamps = fc.oneof(fc.record(stamp), fc.record({ ...stamp, addedMs: time }), fc.record(run))
     .map((stamp) => stamp.kind === StampKind.producer ? { ...stamp, link: 0 } : stamp);
-  fc.assert(fc.property(stamps, fc.constantFrom(...blocks), (stamp, block) => {
+  await fc.assert(fc.property(stamps, fc.constantFrom(...blocks), (stamp, block) => {
     const out = new FieldWriter(stampedBytes(block, stamp));
     writeStamped(out, block, stamp);
     const stamped = out.written.subarray(4);
@@ -42,32 +42,34 @@ Deno.test("a job's metadata header round-trips; the key and other headers are un
   }));
 });
 
-Deno.test("a delayed job round-trips through its journal encoding", () => {
+Deno.test("a delayed job round-trips through its journal encoding", async () => {
   const [payload, block, publisher] = [fc.uint8Array(), fc.uint8Array(), fc.option(name)];
   const body = fc.record({ payload, block, publisher, priority, attempts });
   const addedMs = fc.option(time, { nil: undefined });
   const head = fc.record({ dueMs: time, request, dedupeMs: time, addedMs });
-  fc.assert(fc.property(head, body, (head, body) => {
+  await fc.assert(fc.property(head, body, (head, body) => {
     const timer = { ...head, body: { ...body } };
     assertEquals(decodeTimer(encodeTimer(timer)), timer);
   }));
 });
 
-Deno.test("the timer heap pops in due order", () => {
-  fc.assert(fc.property(fc.array(fc.nat(20), { size: "medium" }), fc.nat(5), (times, pruned) => {
-    const timers = times.map((dueMs, version) => ({ dueMs, version, hash: -version }));
-    const heap = new TimerQueue();
-    for (const timer of timers) heap.push(timer);
-    heap.prune(({ version }) => version % 5 !== pruned);
-    const popped = Array.from({ length: heap.size }, () => heap.pop());
-    timers.sort(compareTimers);
-    assertEquals(popped, timers.filter(({ version }) => version % 5 !== pruned));
-  }));
+Deno.test("the timer heap pops in due order", async () => {
+  await fc.assert(
+    fc.property(fc.array(fc.nat(20), { size: "medium" }), fc.nat(5), (times, pruned) => {
+      const timers = times.map((dueMs, version) => ({ dueMs, version, hash: -version }));
+      const heap = new TimerQueue();
+      for (const timer of timers) heap.push(timer);
+      heap.prune(({ version }) => version % 5 !== pruned);
+      const popped = Array.from({ length: heap.size }, () => heap.pop());
+      timers.sort(compareTimers);
+      assertEquals(popped, timers.filter(({ version }) => version % 5 !== pruned));
+    }),
+  );
 });
 
-Deno.test("the rate limit holds in every time window, also across changes of leader", () => {
+Deno.test("the rate limit holds in every time window, also across changes of leader", async () => {
   const steps = fc.array(fc.tuple(fc.nat(400), fc.nat(6), fc.boolean()), { size: "medium" });
-  fc.assert(fc.property(steps, fc.boolean(), (steps, isTrusted) => {
+  await fc.assert(fc.property(steps, fc.boolean(), (steps, isTrusted) => {
     const deliveries: number[] = [];
     let [window, nowMs] = [new RateWindow(5, 1000), 0];
     for (const [pauseMs, wanted, failsOver] of steps) {
@@ -85,10 +87,10 @@ Deno.test("the rate limit holds in every time window, also across changes of lea
   }));
 });
 
-Deno.test("a key's oldest job is delivered whenever the key's concurrency limit allows", () => {
+Deno.test("a key's oldest job is delivered whenever the key's concurrency limit allows", async () => {
   const step = fc.tuple(fc.constantFrom("add", "take", "take", "finish", "return"), fc.nat(99));
   const steps = fc.array(step, { size: "large" });
-  fc.assert(fc.property(fc.integer({ min: 1, max: 2 }), steps, (perKey, steps) => {
+  await fc.assert(fc.property(fc.integer({ min: 1, max: 2 }), steps, (perKey, steps) => {
     const lanes = new Lanes(perKey);
     const jobs: { offset: number; key: number; state: string }[] = [];
     const having = (state: string, key?: number) =>

@@ -30,7 +30,7 @@ async function fail(world: GroupWorld, offset: number, detail: string) {
   await world.group().nack({ offset, attempts: attempts!, token }, 0, { reason: "failed", detail });
 }
 
-Deno.test("a job history entry round-trips its events", () => {
+Deno.test("a job history entry round-trips its events", async () => {
   const small = fc.nat(2);
   const event = fc.record({
     kind: fc.constantFrom(...Object.values(EventKind)),
@@ -40,7 +40,7 @@ Deno.test("a job history entry round-trips its events", () => {
     endedMs: fc.constantFrom(1, 2 ** 47),
     data: fc.uint8Array({ maxLength: 1 }),
   }, { noNullPrototype: true });
-  fc.assert(fc.property(fc.array(event, { minLength: 1 }), (events) => {
+  await fc.assert(fc.property(fc.array(event, { minLength: 1 }), (events) => {
     const value = encodePart(events);
     const { from, to } = describePart("", 1, value);
     assertEquals(decodePart(value), events);

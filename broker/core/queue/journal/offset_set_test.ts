@@ -4,10 +4,10 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { OffsetSet } from "./offset_set.ts";
 
-Deno.test("an offset set behaves like a plain set under random operations", () => {
+Deno.test("an offset set behaves like a plain set under random operations", async () => {
   const offset = fc.nat(40);
   const step = fc.tuple(fc.boolean(), offset, fc.integer({ min: 1, max: 12 }));
-  fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
     const set = new OffsetSet();
     const members = new Set<number>();
     for (const [adds, from, length] of steps) {

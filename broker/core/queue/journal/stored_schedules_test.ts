@@ -5,11 +5,11 @@ import fc from "fast-check";
 import type { Schedule } from "./job_format.ts";
 import { StoredSchedules } from "./stored_schedules.ts";
 
-Deno.test("a page of schedules is that part of the sorted list", () => {
+Deno.test("a page of schedules is that part of the sorted list", async () => {
   const key = fc.constantFrom(..."abcdefg");
   const changes = fc.array(fc.tuple(key, fc.option(fc.nat(3))), { maxLength: 40 });
   const after = fc.oneof(fc.constant(""), key);
-  fc.assert(fc.property(changes, fc.nat(8), fc.nat(4), after, (changes, max, skip, after) => {
+  await fc.assert(fc.property(changes, fc.nat(8), fc.nat(4), after, (changes, max, skip, after) => {
     const [stored, model] = [new StoredSchedules(), new Map<string, Schedule>()];
     for (const [key, nextMs] of changes) {
       for (const each of [stored, model]) {

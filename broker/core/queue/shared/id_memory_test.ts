@@ -53,9 +53,9 @@ Deno.test("a refusal names what holds the memory", () => {
   assertStringIncludes(causeFor(orders), "or add memory");
 });
 
-Deno.test("admitted ids stay within their limits, and closed shards hold nothing", () => {
+Deno.test("admitted ids stay within their limits, and closed shards hold nothing", async () => {
   const step = fc.tuple(fc.nat(7), fc.integer({ min: -200, max: 200 }));
-  fc.assert(fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
     const { jobs, shardOf } = newBroker();
     const shards = [..."aabcdefg"].map((stream) => ({ memory: shardOf(stream), ids: 0 }));
     for (const [index, change] of steps) {

@@ -66,12 +66,12 @@ function programOf(depth: number): fc.Arbitrary<Program> {
 }
 
 /** Generates `count` programs. Each is a sequence, so that its earlier parts are replayed. */
-export function generatePrograms(seed: number, count: number): Program[] {
+export function generatePrograms(seed: number, count: number): Promise<Program[]> {
   const body = programOf(2);
   // No `retryAfter` surrounds this `finally`: it would get the final failure in every run.
   const part = fc.oneof({ weight: 6, arbitrary: body }, node("finally", { body }));
   const parts = fc.array(part, { minLength: 2, maxLength: 3 });
-  return fc.sample(node("sequence", { parts }), { seed, numRuns: count, unbiased: true });
+  return fc.sample(fc.noBias(node("sequence", { parts })), { seed, numRuns: count });
 }
 
 /** Whether the worker of program number `index` gives all steps attempts. */

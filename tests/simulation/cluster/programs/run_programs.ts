@@ -51,7 +51,7 @@ export async function runPrograms(
 ): Promise<string[]> {
   const { scheduler, scheduler: { random } } = cluster;
   for (const stream of QUEUES) await create(cluster, "stream", stream);
-  const programs = generatePrograms(random.below(2 ** 30), count);
+  const programs = await generatePrograms(random.below(2 ** 30), count);
   const traces = programs.map((program, at): Trace => (
     { effects: new Map(), runs: [], problems: [], ...rerunOf(program, at) && { death: {} } }
   ));
