@@ -1,7 +1,7 @@
 # Provides the programs that the steps of `.ci/run` need. `fetch_NAME` installs a program that is
 # missing or too old, and never starts a server.
 
-for folder in {helm,go,actionlint,etcd,kubectl,kubernetes,rclone}/bin usr/bin usr/sbin; do
+for folder in {helm,go,actionlint,etcd,kubectl,kubernetes,rclone,python,jdk}/bin usr/bin usr/sbin; do
   PATH="$scratch/$folder:$PATH"
 done
 
@@ -33,16 +33,17 @@ at_least() {
 
 locate_tool() {
   case $1 in
-    python) python3 -c 'import venv, ensurepip' 2>/dev/null && command -v python3 ;;
+    python) at_least 3.15 python3 --version && python3 -c 'import venv, ensurepip' 2>/dev/null ;;
     bundles) compgen -G "$scratch/bundles" ;;
     postgres) command -v postgres || compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
-    npm) at_least 20.16 node --version && command -v npm ;;
+    npm) at_least 26.0 node --version && command -v npm ;;
     nats-server) at_least 2.11 nats-server --version ;;
     redis-server) at_least 6.2 redis-server --version ;;
-    go) at_least 1.21 go version ;;
+    go) at_least 1.27 go version ;;
     helm) at_least 3.0 helm version --short ;;
     kube-apiserver) command -v kube-controller-manager && command -v kube-apiserver ;;
-    javac) at_least 17.0 javac -version ;;
+    javac) at_least 25.0 javac -version ;;
+    mvn) at_least 3.10 mvn --batch-mode --version ;;
     *) command -v "$1" ;;
   esac
 }
@@ -67,24 +68,40 @@ conda_install() { timeout 300 micromamba create -y -q -p "$scratch/$1" -c conda-
 fetch_actionlint() { conda_install actionlint actionlint; }
 fetch_chromium() { apt_install chromium; }
 fetch_etcd() { conda_install etcd etcd; }
-fetch_go() { conda_install go go-nocgo; }
 fetch_helm() { conda_install helm kubernetes-helm; }
-fetch_javac() { apt_install default-jdk-headless; }
+fetch_javac() { conda_install jdk 'openjdk>=25'; }
 fetch_kcat() { apt_install kcat; }
 fetch_kube-apiserver() { conda_install kubernetes kubernetes-server; }
 fetch_kubectl() { conda_install kubectl kubernetes-client; }
-fetch_mvn() { apt_install maven; }
 fetch_nginx() { apt_unpack nginx; }
-fetch_npm() { echo "Install Node.js 20.16 or later, with npm." && false; }
+fetch_npm() { echo "Install Node.js 26 or later, with npm." && false; }
 fetch_promtool() { apt_unpack promtool || apt_unpack prometheus; }
 fetch_rclone() { conda_install rclone rclone; }
-fetch_python() { apt_install python3 python3-venv; }
+fetch_python() { conda_install python 'python>=3.15'; }
 fetch_wine() { echo "Install Wine 10. V8 does not start under Debian 12's Wine 8." && false; }
+
+# An older Go downloads the required one.
+fetch_go() {
+  command -v go || conda_install go go-nocgo
+  local root
+  root=$(GOTOOLCHAIN=go1.27.5 timeout 300 go env GOROOT) && mkdir -p "$scratch/usr/bin" &&
+    ln -s "$root/bin/go" "$scratch/usr/bin/go"
+}
+
+# An older Maven downloads the required one.
+fetch_mvn() (
+  local version=3.10.3
+  command -v mvn || apt_install maven
+  mkdir -p "$scratch/usr" && cd "$scratch" &&
+    timeout 300 mvn -q -B dependency:copy -DoutputDirectory=. \
+      -Dartifact="org.apache.maven:apache-maven:$version:tar.gz:bin" &&
+    tar -xf "apache-maven-$version-bin.tar.gz" -C usr --strip-components=1
+)
 
 # Debian's is older than 2.11, and ignores `Nats-Expected-Last-Subject-Sequence-Subject`.
 fetch_nats-server() {
   locate_tool go || fetch_go
-  GOBIN="$scratch/usr/bin" timeout 600 go install github.com/nats-io/nats-server/v2@v2.15.3
+  GOBIN="$scratch/usr/bin" timeout 600 go install github.com/nats-io/nats-server/v2@v2.15.4
 }
 
 # Each run rebuilds the servers' bundles, so that no step starts those of older sources.

@@ -97,9 +97,10 @@ async function tourIn(runtimes: readonly string[], cwd: string, stream = "events
   assertEquals(printed, runtimes.map(() => TOUR_PRINTS));
 }
 
-/** Installs Bun and three versions of Node below `folder`; returns their executables. */
+/** Installs Bun and four versions of Node below `folder`; returns their executables. */
 function installRuntimes(folder: string): Promise<string[]> {
-  return Promise.all(["bun@1", "node@20", "node@22", "node@24"].map(async (specifier) => {
+  const specifiers = ["bun@1", "node@20", "node@22", "node@24", "node@26"];
+  return Promise.all(specifiers.map(async (specifier) => {
     const [name, major] = specifier.split("@");
     const prefix = `${folder}/${name}${major}`;
     await Deno.mkdir(prefix);
@@ -225,7 +226,7 @@ Deno.test("the local package works in Jest and Vitest", async (context) => {
 Deno.test("the README's example runs under unfriendly conditions", (context) =>
   checkConditions(context, `${ROOT}dist/felix-${VERSION}.tgz`));
 
-const LINTERS = ["@arethetypeswrong/cli@0.18.5", "publint@0.3.25"];
+const LINTERS = ["@arethetypeswrong/cli@0.18.6", "publint@0.3.25"];
 
 Deno.test("the packages pass publint and arethetypeswrong", async () => {
   await using folder = await temporaryFolder();
@@ -304,7 +305,7 @@ Deno.test("the NestJS example finishes its job on SIGTERM", () => checkNestJs(CL
 Deno.test("the outbox example adds each job once", () => checkOutbox(CLIENT_TARBALL));
 
 const TRACING = [
-  "@opentelemetry/api@1.9.0",
+  "@opentelemetry/api@1.10.0",
   "@opentelemetry/sdk-trace-node@2.12.2",
 ];
 
@@ -453,9 +454,9 @@ Deno.test("the client works with the newest Node, TypeScript and Keyv", async ()
   const { path } = folder;
   const newest = pinnedOrLatest(
     "node@26.15.1",
-    "@types/node@26.6.12",
+    "@types/node@26.6.13",
     "typescript@7.1.2",
-    "keyv@6.2.0",
+    "keyv@6.3.0",
   );
   await run("npm", ["install", CLIENT_TARBALL, ...newest], path);
   await Deno.writeTextFile(`${path}/keyv.mts`, KEYV_PROGRAM);

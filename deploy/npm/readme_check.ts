@@ -37,10 +37,9 @@ const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.
 /** Guides whose first script is part of a web page, or needs a cluster's credentials. */
 const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
 const NODE_20 = ["node@20.20.2", "npm@10.8.2"];
-/** npm 12 does not run on Node 20. */
-const NPM_12 = ["node@24.24.0", "npm@12.2.3"];
+const NODE_26 = ["node@26.15.1", "npm@12.2.3"];
 const OLDER_DENOS = ["2.7.14", "2.8.3"];
-const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0 zod@4.7.3";
+const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.14 zod@4.7.3";
 
 /** The terminals of a user in one folder. */
 class Terminals implements AsyncDisposable {
@@ -147,7 +146,7 @@ Deno.test("the README and the guides work as typed", async (context) => {
   };
   await install(app, 10);
   if (HAS_ALL_RUNTIMES) {
-    await using current = new Terminals(`${base.path}/current`, await runtime(...NPM_12));
+    await using current = new Terminals(`${base.path}/current`, await runtime(...NODE_26));
     await install(current, 12);
     await current.stop();
     await context.step("the project itself allows the dependency, as `npm ci` needs", async () => {

@@ -9,8 +9,8 @@ const TOOLS = [
   "jest@30.5.2",
   "typescript@5.9.3",
   "@types/node@20.19.43",
-  "esbuild@0.25.12",
-  "vite@7.3.8",
+  "esbuild@0.28.2",
+  "vite@8.4.6",
 ];
 /** The limit for the minified client, which is above the 500 kB at which Vite warns by default. */
 const MAX_BUNDLE_KB = 575;
@@ -176,7 +176,7 @@ class Project {
   }
 }
 
-const RUNNERS = ["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@4.1.12"];
+const RUNNERS = ["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2"];
 const WITH_TEST_BROKER = `
 test("startFelix starts a broker for the test", async () => {
   const felix = await startFelix();

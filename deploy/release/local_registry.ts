@@ -7,8 +7,7 @@ import { installedPeer } from "../../tests/support/install.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { run } from "../npm/run.ts";
 
-/** The newest versions do not run on Node 20. */
-const VERDACCIO = "6.5.2";
+const VERDACCIO = "6.10.4";
 
 export interface LocalRegistry extends AsyncDisposable {
   /** Options that send a call of npm to this registry, whatever else npm is configured with. */

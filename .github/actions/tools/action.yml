@@ -6,7 +6,7 @@ runs:
     - uses: actions/setup-node@v7
       with:
         # The version with which the rehearsal's counts were stored.
-        node-version: 20
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none

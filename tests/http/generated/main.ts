@@ -7,7 +7,7 @@ import { startServer } from "../server.ts";
 
 const PYTHON_GENERATOR = "0.29.1";
 const GO_GENERATOR = "v2.9.0";
-const GO_RUNTIME = "v1.10.1";
+const GO_RUNTIME = "v1.11.1";
 const HERE = import.meta.dirname!;
 
 /** For each language, the script that generates its client and runs its program. */

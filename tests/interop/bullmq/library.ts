@@ -5,9 +5,9 @@
 import { createRequire } from "node:module";
 import { installedPeer } from "../../support/install.ts";
 
-const PACKAGES = "bullmq@6.9.0 ioredis@6.2.0";
+const PACKAGES = "bullmq@6.9.14 ioredis@6.2.0";
 export const FOLDER = await installedPeer(
-  "bullmq-6.9.0",
+  "bullmq-6.9.14",
   `echo {} >package.json; npm i ${PACKAGES}`,
 );
 

@@ -8,8 +8,8 @@ import { installedPeer, run } from "../../support/install.ts";
 import { poll, within } from "../../support/poll.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 
-const PACKAGES = "bullmq@6.9.0 @bull-board/{api,express,nestjs}@9.10.1 @nestjs/bullmq@12.0.0 " +
-  "@nestjs/common@12.7.2 @nestjs/core@12.7.0 @nestjs/platform-express@12.6.3 " +
+const PACKAGES = "bullmq@6.9.14 @bull-board/{api,express,nestjs}@9.15.3 @nestjs/bullmq@12.0.2 " +
+  "@nestjs/common@12.9.0 @nestjs/core@12.9.0 @nestjs/platform-express@12.9.0 " +
   "reflect-metadata@0.2.2 rxjs@7.8.2";
 const MANIFEST = {
   type: "module",
@@ -23,7 +23,7 @@ export type Untyped = any;
 /** Writes the application to `folder/nest`. */
 export async function installApplication(folder: string): Promise<void> {
   const script = `echo {} >package.json; npm i --ignore-scripts ${PACKAGES}`;
-  const libraries = await installedPeer("nestjs-bullmq-12.0.0", script);
+  const libraries = await installedPeer("nestjs-bullmq-12.0.2", script);
   const client = `${folder}/nest/node_modules/@felix/client`;
   await run(
     REPOSITORY_ROOT.pathname,

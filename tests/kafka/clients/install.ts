@@ -6,14 +6,14 @@ import { installedPeer, run } from "../../support/install.ts";
 
 const CONFLUENT_KAFKA = "2.16.2";
 const KAFKAJS = "2.2.4";
-const FRANZ_GO = "v1.22.4";
+const FRANZ_GO = "v1.22.6";
 const KAFKA = "4.4.0";
-const DEBEZIUM = "3.6.3.Final";
+const DEBEZIUM = "3.8.0.Final";
 /** The newest Kafka Connect version that this Debezium version supports. */
-const CONNECT = "4.3.0";
+const CONNECT = "4.4.0";
 
 const FRANZ_GO_MODULE = "github.com/twmb/franz-go";
-const LOGGER = "org.slf4j:slf4j-simple:1.7.36";
+const LOGGER = "org.slf4j:slf4j-simple:2.0.20";
 
 /** The folder of the programs that drive the client libraries. */
 export const DRIVERS: string = new URL("drivers", import.meta.url).pathname;

@@ -1,6 +1,6 @@
 module jetstream_load
 
-go 1.26.0
+go 1.27.0
 
 require github.com/nats-io/nats.go v1.56.0
 
