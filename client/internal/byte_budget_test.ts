@@ -67,7 +67,7 @@ Deno.test("waiters get the byte budget in order; only a lone frame may exceed it
     };
     check();
     while (held.length > 0) {
-      const at = picks.next().value!! % held.length;
+      const at = picks.next().value! % held.length;
       const [index] = held.splice(at, 1);
       const before = order.length;
       budget.release(bytes[index!]!);

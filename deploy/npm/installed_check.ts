@@ -305,7 +305,7 @@ Deno.test("the NestJS example finishes its job on SIGTERM", () => checkNestJs(CL
 Deno.test("the outbox example adds each job once", () => checkOutbox(CLIENT_TARBALL));
 
 const TRACING = [
-  "@opentelemetry/api@1.10.0",
+  "@opentelemetry/api@1.9.1",
   "@opentelemetry/sdk-trace-node@2.12.2",
 ];
 

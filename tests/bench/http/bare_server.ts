@@ -23,7 +23,7 @@ function append(line: string): Promise<void> {
 }
 
 const app = new Hono().post("/v1/queues/:queue/jobs", async (context) => {
-  const [id, { data }] = [`0@${count++}`, await context.req.json()];
+  const [id, { data }] = [`0@${count++}`, await context.req.json<{ data: unknown }>()];
   await append(`${JSON.stringify(data)}\n`);
   return context.json({ id, duplicate: false }, 201);
 });
