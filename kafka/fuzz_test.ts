@@ -56,7 +56,7 @@ Deno.test(`K1: corrupt batches decode or fail cleanly, TEST_SEED=${TEST_SEED}`, 
   });
 });
 
-Deno.test(`K1: corrupt compressed data decodes or fails cleanly, TEST_SEED=${TEST_SEED}`, async () => {
+Deno.test(`K1: bad compressed data decodes or fails cleanly, TEST_SEED=${TEST_SEED}`, async () => {
   await fuzz(
     COMPRESSED.map(({ bytes }) => bytes),
     (bytes, index) => decompress(COMPRESSED[index]!.codec, bytes, { remainingBytes: 100_000 }),

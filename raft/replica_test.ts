@@ -163,7 +163,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   assertEquals(new Set(after), new Set([12]));
 });
 
-Deno.test("raft bug 33: a follower that caught up takes the same snapshot as the leader", async () => {
+Deno.test("raft bug 33: a follower that caught up snapshots just as the leader does", async () => {
   const key = fc.constantFrom("a", "b", "é", "\uFF5E", "\u{1F600}");
   const command: fc.Arbitrary<KeyValueCommand> = fc.oneof(
     fc.tuple(key, fc.string()).map(([key, value]) => put(key, value)),

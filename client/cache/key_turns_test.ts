@@ -121,7 +121,7 @@ function simulate(all: Call[], rule: Rule, pick: (count: number) => number) {
 }
 
 for (const rule of ["none", "refuses", "late"] as const) {
-  Deno.test(`reads see the latest earlier write, with any delays and refusals (${rule})`, async () => {
+  Deno.test(`reads see the latest earlier write, despite delay or refusal (${rule})`, async () => {
     const choices = fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity });
     await fc.assert(
       fc.property(fc.array(calls, { maxLength: 40, size: "max" }), choices, (made, choices) => {

@@ -197,7 +197,7 @@ function openPlain(
 const leaders = (cluster: Cluster) =>
   new Map([...cluster.assignments].map(([text, { leader }]) => [text, leader]));
 
-Deno.test("plan: leaders are balanced; a join or leave moves only that broker's share", async () => {
+Deno.test("plan: leaders are even; a join or leave moves only that broker's share", async () => {
   await fc.assert(
     fc.property(plain, (given) => {
       const cluster = openPlain(given);

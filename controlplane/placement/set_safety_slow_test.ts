@@ -231,7 +231,7 @@ function checkRecovery(shard: Shard, replicaCount: number): void {
   assert(voters.length === replicaCount && !isMoving(current), `not whole: ${about}`);
 }
 
-Deno.test("placement: every later leader has each record that a majority acknowledged", async () => {
+Deno.test("placement: every later leader has each record a majority acknowledged", async () => {
   let opened = 0;
   let acknowledged = 0;
   await fc.assert(

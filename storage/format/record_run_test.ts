@@ -39,7 +39,7 @@ async function logOf(appends: readonly (readonly NewRecord[] | RecordRun)[]) {
   return log;
 }
 
-Deno.test("a `RecordRun` yields the records it was built from, also after a split or join", async () => {
+Deno.test("a `RecordRun` yields its records unchanged, also after a split or join", async () => {
   await fc.assert(fc.property(records, fc.nat(20), (records, cut) => {
     const run = RecordRun.of(records);
     assertEquals([...run], records);

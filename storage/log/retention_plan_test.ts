@@ -70,7 +70,7 @@ async function check(assertion: (scene: Scene, log: RetainedLog) => void): Promi
   await fc.assert(property, { numRuns: 3000 });
 }
 
-Deno.test("retention removes no record that must be kept, and none of the active segment", async () => {
+Deno.test("retention keeps each record that must stay, and the active segment", async () => {
   await check(({ policy, keepFrom }, log) => {
     const { base } = planRetention(log, policy, NOW_MICROS, keepFrom);
     assert(base <= Math.min(keepFrom, log.active.base));
@@ -105,7 +105,7 @@ Deno.test("a segment that stays loses only the records that have a reason to go"
   });
 });
 
-Deno.test("the expired records at the start go if, and only if, the oldest is overdue", async () => {
+Deno.test("expired records at the start go if, and only if, the oldest is overdue", async () => {
   await check((scene, log) => {
     const { policy, policy: { maxAgeMicros = Infinity }, keepFrom } = scene;
     const times = timesOf(scene);

@@ -261,7 +261,7 @@ function cuts(log: readonly NewRecord[]): number[] {
   return [...log.keys()].filter((at) => log[at]!.kind !== RecordKind.batchContinuation);
 }
 
-Deno.test("deduplication state depends only on retained records, also after a restart", async () => {
+Deno.test("deduplication depends only on retained records, also after a restart", async () => {
   const seen = new Set<string>();
   await fc.assert(
     fc.property(histories, (history) => {
@@ -334,7 +334,7 @@ function admissionByLog(log: readonly NewRecord[], batch: OfferedBatch, limit: n
     : { kind: "sequence_reused", first, length, held };
 }
 
-Deno.test("deduplication decides like a reference implementation that scans the whole log", async () => {
+Deno.test("deduplication decides like a reference model that scans the whole log", async () => {
   const seen = new Set<string>();
   const steps = fc.array(
     fc.oneof({ weight: 9, arbitrary: publishes }, fc.constant("plain" as const)),

@@ -30,7 +30,7 @@ class Shard {
   }
 }
 
-Deno.test("a retry gets the original offset, even after sequence wraparound or restart", async () => {
+Deno.test("a retry gets the first offset, even after sequence wraparound or restart", async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 20 });
   await fc.assert(fc.property(lengths, fc.nat(60), fc.nat(20), (lengths, beforeWrap, restartAt) => {
     const shard = new Shard();

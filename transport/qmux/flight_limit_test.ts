@@ -106,7 +106,7 @@ Deno.test("flight limit: the delay of a busy peer does not slow the start of a f
   assertLess(16e6, sender.limit.sendLimit);
 });
 
-Deno.test("flight limit: a peer that blocks its event loop is not taken for a slow link", async () => {
+Deno.test("flight limit: a blocked event loop of a peer is not taken for a slow link", async () => {
   await fc.assert(fc.property(RATE, fc.integer({ min: 400, max: 1000 }), (bytesPerMs, pauseMs) => {
     const sender = new Sender(bytesPerMs, 3);
     sender.run(3000);

@@ -73,7 +73,7 @@ Deno.test("a truncated batch is rejected, and trailing bytes are ignored", async
   }));
 });
 
-Deno.test("writing a header before a publish's records turns them into an event frame", async () => {
+Deno.test("a header before a publish's records turns them into an event frame", async () => {
   const offsets = fc.option(fc.maxSafeNat(), { nil: undefined });
   await fc.assert(fc.property(payloads, offsets, (events, baseOffset) => {
     const out = new ByteWriter(1);

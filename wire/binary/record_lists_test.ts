@@ -94,7 +94,7 @@ Deno.test("the examples of the specification decode and encode", () => {
   }
 });
 
-Deno.test("both forms decode to the same message, whose payloads have buffers of their own", async () => {
+Deno.test("both forms decode to one message, whose payloads have their own buffers", async () => {
   await fc.assert(fc.property(message, (sent) => {
     const decoded = decodeWithRecords(payloadOf(sent));
     assertEquals(decoded, decodeMessage(payloadOf(sent, encodeMessage)));

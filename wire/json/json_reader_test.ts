@@ -82,7 +82,7 @@ Deno.test("random JSON fragments are accepted exactly when JSON.parse accepts th
   );
 });
 
-Deno.test("JSON with one byte changed, lost or added is read when JSON.parse reads it", async () => {
+Deno.test("JSON with one byte changed, lost or added is read if JSON.parse reads it", async () => {
   const change = fc.tuple(value, fc.nat(), fc.nat(255), fc.nat(2));
   let read = 0;
   await fc.assert(

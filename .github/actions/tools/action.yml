@@ -5,7 +5,7 @@ runs:
   steps:
     - uses: actions/setup-node@v7
       with:
-        # The version with which the rehearsal's counts were stored.
+        # The rehearsal's stored counts hold for one major version.
         node-version: 26
     - uses: mamba-org/setup-micromamba@v3
       with:

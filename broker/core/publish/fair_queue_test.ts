@@ -156,7 +156,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   stepOf(1, "unpark", { lane: fc.nat(7) }),
 );
 
-Deno.test("B8: a shard's publishes each run once, in order, and by one executor at a time", async () => {
+Deno.test("B8: a shard's publishes run once, in order, by one executor at a time", async () => {
   await fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
     const queue = new FairQueue<TestJob>({ share: 4, executors: 3 });
     const lanes = Array.from({ length: 8 }, (_, at) => queue.lane(`tenant ${at >> 1}`));

@@ -193,7 +193,7 @@ function checkOutcomes(world: World): void {
   });
 }
 
-Deno.test("B9, B10: every publish gets one accurate outcome and releases its byte budget", async () => {
+Deno.test("B9, B10: each publish gets one accurate outcome and frees its byte budget", async () => {
   const steps = fc.array(step, { maxLength: 150, size: "max" });
   const wait = fc.constantFrom(0, 1000, 2000);
   await fc.assert(

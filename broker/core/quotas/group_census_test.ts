@@ -11,7 +11,7 @@ const step = fc.oneof(
   fc.record({ afterMs: fc.nat(GROUP_LINGER_MS), stored: fc.uniqueArray(id) }),
 );
 
-Deno.test("a group counts against the quota only while it has state or was recently used", async () => {
+Deno.test("a group counts against the quota only with state or after recent use", async () => {
   await fc.assert(fc.property(fc.array(step, { size: "medium" }), (steps) => {
     const census = new GroupCensus();
     let model: { id: string; by: string | null; untilMs: number }[] = [];

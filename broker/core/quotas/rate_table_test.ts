@@ -15,7 +15,7 @@ const writes = fc.array(
 );
 const ONE_A_SECOND = { publishMsgsPerSec: 1, publishBytesPerSec: 0, publishBurstMs: 1000 };
 
-Deno.test("rates: no interval admits more than the rate allows, plus a burst and one write", async () => {
+Deno.test("rates: no interval admits more than the rate, plus a burst and one write", async () => {
   await fc.assert(fc.property(limits, writes, (limits, writes) => {
     const table = new RateTable(10, Infinity);
     const admitted: { atMs: number; messages: number; bytes: number }[] = [];

@@ -127,7 +127,7 @@ function takeInto({ subscriber, seen }: Expected, events: number): void {
   seen.push(...all);
 }
 
-Deno.test("B5: a subscriber gets each record once and in order, or it counts as dropped", async () => {
+Deno.test("B5: a subscriber gets each record once, in order, or it counts as dropped", async () => {
   await fc.assert(fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
     const shard = newShard({ ringRecords: 16 });
     const live: Expected[] = [];

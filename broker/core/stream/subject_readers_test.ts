@@ -47,7 +47,7 @@ function textsOf(selected: Envelope | Deferred): string[] {
   );
 }
 
-Deno.test("each reader gets its matches once, in one batch, and a removed reader nothing", async () => {
+Deno.test("each reader gets its matches once, in one batch, and a removed one none", async () => {
   const readers = fc.array(
     fc.tuple(fc.array(filters, { minLength: 1, maxLength: 3 }), fc.boolean()),
   );

@@ -145,7 +145,7 @@ const queue = fc.record({
   budgetBytes: fc.integer({ min: 1, max: 500 }),
 });
 
-Deno.test("B3, B4: queues stay within their limits; each record is delivered or counted", async () => {
+Deno.test("B3, B4: queues keep their limits; each record is delivered or counted", async () => {
   const queues = fc.array(queue, { minLength: 4, maxLength: 4 });
   await fc.assert(
     fc.property(queues, fc.array(step, { maxLength: 80, size: "max" }), (options, steps) => {

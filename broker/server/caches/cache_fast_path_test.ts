@@ -96,7 +96,7 @@ Deno.test("a cache hit is returned as raw bytes if the get asks for that", () =>
   assertEquals(answer("cache_delete", "1", found), "codec");
 });
 
-Deno.test("the cache fast path declines a corrupt request or agrees with the general codec", async () => {
+Deno.test("the fast path declines a corrupt request or agrees with the general codec", async () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   await fc.assert(

@@ -35,7 +35,7 @@ function item(write: Write, offset: number, nowMs: number): CacheChangeItem {
   };
 }
 
-Deno.test("replaying a mirror's change events reproduces its entries, including expiry", async () => {
+Deno.test("replaying a mirror's change events reproduces its entries and expiry", async () => {
   await fc.assert(fc.property(fc.array(write, { maxLength: 100 }), (writes) => {
     const applied = new Map<string, Uint8Array>();
     const model = new Map<string, { value: Uint8Array; expiresMs: number }>();

@@ -83,7 +83,7 @@ Deno.test("`without` leaves out the subjects that match", () => {
   assertEquals(kept, ["a", "b.x.y", "c"]);
 });
 
-Deno.test("in more shards, a record is copied to its key's shard, or stops the wrong one", async () => {
+Deno.test("in more shards, a record goes to its key's shard, or stops the wrong one", async () => {
   const token = bytes.map((token) => token.filter((byte) => byte !== 0x2e));
   await fc.assert(fc.property(token, fc.constantFrom(0, 2), (token, keyToken) => {
     const key = Uint8Array.of(...utf8("accounts."), ...token, ...utf8(".paid"));

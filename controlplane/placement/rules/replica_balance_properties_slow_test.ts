@@ -84,7 +84,7 @@ function hasRoom(cluster: SizedCluster, name: string, id: string): boolean {
   return cluster.held(id) + cluster.sizes.get(name)! <= 0.9 * cluster.disks.get(id)!;
 }
 
-Deno.test("balancing comes to rest, and keeps redundancy, zones, regions and free space", async () => {
+Deno.test("balancing settles, and keeps redundancy, zones, regions and free space", async () => {
   const property = fc.property(growth, (given) => {
     const cluster = grown(given);
     run(cluster, (before, after, newcomer) => {
@@ -161,7 +161,7 @@ Deno.test("balancing copies at most twice the bytes that its result needs", asyn
   assert(total.copied <= total.gained, `${total.copied} GiB shifted ${total.gained}`);
 });
 
-Deno.test("each of a fixed sample of fleets copies at most twice what its machines gain", async () => {
+Deno.test("each fleet of a fixed sample copies at most twice what its machines gain", async () => {
   for (const given of await fc.sample(growth, { ...RUNS, seed: 1 })) {
     const { copied, gained } = costOf(given);
     assert(copied <= 2 * gained, `${copied} GiB were copied to shift ${gained}`);

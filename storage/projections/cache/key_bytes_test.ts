@@ -9,7 +9,7 @@ const text = fc.array(fc.constantFrom("\0", "a", "\x7f", "\x80", "é", "\u8080",
 }).map((units) => units.join(""));
 const bound = fc.option(text, { nil: undefined });
 
-Deno.test("prefix and range checks on a key's encoded bytes agree with those on the string", async () => {
+Deno.test("prefix and range checks on a key's bytes agree with those on the string", async () => {
   await fc.assert(
     fc.property(text, text, bound, bound, (key, start, after, before) => {
       const bytes = new Uint8Array(16).fill(0x61);

@@ -38,7 +38,7 @@ class CountingTable extends KeyTable {
   }
 }
 
-Deno.test("a listing equals the sorted keys, whatever was added and removed between pages", async () => {
+Deno.test("a listing equals the sorted keys, whatever came and went between pages", async () => {
   const units = ["\0", "a", "b", "é", "\uD83D", "\uFFFF"];
   const keyOf = (n: number): string => n === 0 ? "" : keyOf((n - 1) / 6 | 0) + units[(n - 1) % 6];
   const step = fc.record({

@@ -9,8 +9,7 @@ const KAFKAJS = "2.2.4";
 const FRANZ_GO = "v1.22.6";
 const KAFKA = "4.4.0";
 const DEBEZIUM = "3.8.0.Final";
-/** The newest Kafka Connect version that this Debezium version supports. */
-const CONNECT = "4.4.0";
+const MIRROR_MAKER = "4.3.2";
 
 const FRANZ_GO_MODULE = "github.com/twmb/franz-go";
 const LOGGER = "org.slf4j:slf4j-simple:2.0.20";
@@ -99,13 +98,14 @@ export function kafkaServer(): Promise<string> {
 /** The `java` command with MirrorMaker 2. */
 export function mirrorMaker(): Promise<string> {
   const parts = ["connect-mirror", "connect-runtime", "connect-json"];
-  return javaWith(`mirror-${CONNECT}`, parts.map((part) => `org.apache.kafka:${part}:${CONNECT}`));
+  const artifacts = parts.map((part) => `org.apache.kafka:${part}:${MIRROR_MAKER}`);
+  return javaWith(`mirror-${MIRROR_MAKER}`, artifacts);
 }
 
 /** The `java` command with Kafka Connect and Debezium's PostgreSQL connector. */
 export function kafkaConnect(): Promise<string> {
-  return javaWith(`connect-${CONNECT}-debezium-${DEBEZIUM}`, [
-    `org.apache.kafka:connect-runtime:${CONNECT}`,
+  return javaWith(`connect-${KAFKA}-debezium-${DEBEZIUM}`, [
+    `org.apache.kafka:connect-runtime:${KAFKA}`,
     `io.debezium:debezium-connector-postgres:${DEBEZIUM}`,
   ]);
 }

@@ -6,7 +6,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, claim, keyed } from "../testing/job_fixture.ts";
 import { KeyRate } from "./key_rate.ts";
 
-Deno.test("a key is throttled exactly when its rate window is full, also after a restore", async () => {
+Deno.test("a key is throttled exactly when its window is full, also after a restore", async () => {
   const step = fc.tuple(fc.nat(60_000), fc.constantFrom(1, 2, 2 ** 52 - 1), fc.boolean());
   await fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
     const [max, perMs] = [2, 100_000];

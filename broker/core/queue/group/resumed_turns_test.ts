@@ -7,7 +7,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, claim, keyed } from "../testing/job_fixture.ts";
 import { GroupTracker } from "./group_tracker.ts";
 
-Deno.test("every job that has a slot keeps running, although all of them resume at once", async () => {
+Deno.test("every job that has a slot keeps running, although all resume at once", async () => {
   const scenes = fc.record({
     keys: fc.array(fc.constantFrom(null, 1, 2, 3), { minLength: 1, maxLength: 10 }),
     perKey: fc.constantFrom(null, Infinity, 1, 2, 20),

@@ -21,7 +21,7 @@ const name = fc.string({ unit: "grapheme", minLength: 1 });
 const priority = fc.oneof(fc.nat(7), fc.integer());
 const [attempts, request] = [fc.nat(0xffff), fc.nat(0xffff_ffff)];
 
-Deno.test("a job's metadata header round-trips; the key and other headers are unchanged", async () => {
+Deno.test("a job's metadata header round-trips; its key and other headers stay", async () => {
   const stamp = { kind: fc.nat(2), name, priority, attempts, request, timeMs: time, link: time };
   // Three metadata blocks: empty, one header, and a key with two headers.
   const blocks = [
@@ -87,7 +87,7 @@ Deno.test("the rate limit holds in every time window, also across changes of lea
   }));
 });
 
-Deno.test("a key's oldest job is delivered whenever the key's concurrency limit allows", async () => {
+Deno.test("a key's oldest job is delivered whenever its concurrency limit allows", async () => {
   const step = fc.tuple(fc.constantFrom("add", "take", "take", "finish", "return"), fc.nat(99));
   const steps = fc.array(step, { size: "large" });
   await fc.assert(fc.property(fc.integer({ min: 1, max: 2 }), steps, (perKey, steps) => {
