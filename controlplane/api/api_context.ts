@@ -57,5 +57,7 @@ export interface ApiVariables {
     /** The last action and object that were authorized, for the audit log. */
     action: string;
     object: string;
+    /** The tenant in the route's path, for the audit log: only a route sees its parameters. */
+    tenant?: string | undefined;
   };
 }

@@ -64,7 +64,7 @@ function eventOf(
   const reason = error instanceof Refused ? error.reason : codeOf(error);
   const optional = {
     reason,
-    tenant: request.req.param("tenant"),
+    tenant: request.get("tenant"),
     principal: request.get("caller")?.subject,
     object: request.get("object"),
     action: request.get("action"),

@@ -135,6 +135,7 @@ function middlewareOf<Surroundings extends AuditSource>(
   return [
     ...(audit === undefined ? [] : [audited(context, audit)]),
     async (request: Context<ApiVariables>, next: () => Promise<void>) => {
+      request.set("tenant", request.req.param("tenant"));
       await guard?.(request, context);
       if (body !== undefined) checkBody(await request.req.arrayBuffer());
       await next();
