@@ -92,6 +92,12 @@ Deno.test("a certificate is reissued only when it is about to expire", () =>
     }
   }));
 
+Deno.test("a certificate names an IPv6 address without its zone", async () => {
+  const authority = await createCertificateAuthority("Test");
+  const { cert } = await issueCertificate(authority, { names: ["fe80::1%eth0"] });
+  assertEquals(new X509Certificate(cert).checkIP("fe80::1"), "fe80::1");
+});
+
 Deno.test("broken certificate files, or those from another CA, are replaced", () =>
   withDirectory(async (directory) => {
     const made = await ensureDevelopmentCertificates(directory);

@@ -120,10 +120,12 @@ export async function keyMatches(x509: X509, pair: KeyedCertificate): Promise<bo
 
 function alternativeNames(x509: X509, names: readonly string[]): AlternativeNames {
   return new x509.SubjectAlternativeNameExtension(
-    names.map((name) => ({
-      type: isIpLiteral(name) ? "ip" as const : "dns" as const,
-      value: name,
-    })),
+    names.map((name) =>
+      // A certificate has no place for the zone of an IPv6 address.
+      isIpLiteral(name)
+        ? { type: "ip" as const, value: name.replace(/%.*/, "") }
+        : { type: "dns" as const, value: name }
+    ),
   );
 }
 
