@@ -270,7 +270,9 @@ for (const tls of [null, MEMBER_TLS]) {
     ends.defer(() => listener.close());
     const answer = Promise.withResolvers<PeerAnswer>();
     let asked = 0;
-    hearer.answer = () => {
+    hearer.answer = (route) => {
+      // A link whose probes get no answer closes itself.
+      if (route === "alive") return Promise.resolve({ status: 200, body: NOTHING });
       asked++;
       return answer.promise;
     };
