@@ -48,7 +48,10 @@ Deno.test("exactly one payload field is required, and text must be well-formed",
 });
 
 Deno.test("a body parses as with JSON.parse, apart from its payloads", async () => {
-  const item = fc.dictionary(fc.string().filter((name) => name !== "__proto__"), fc.jsonValue());
+  const item = fc.dictionary(
+    fc.string().filter((name) => name !== "__proto__"),
+    fc.jsonValue({ depthSize: "large" }),
+  );
   await fc.assert(fc.property(fc.oneof(item, fc.array(item)), fc.nat(2), (body, indent) => {
     fc.pre(![body].flat().some((each) => "data" in each || "result" in each));
     const text = JSON.stringify(body, null, indent);

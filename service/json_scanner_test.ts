@@ -21,7 +21,8 @@ Deno.test("the scanner and JSON.parse accept the same texts", async () => {
     ...'[]{}:,"\\ \n\t\0-+.eE019ué',
     ...["true", "false", "null", '"a"', "\\u00e9", "\\u00g9", "\\n", "\\x", '"a":', "1.5"],
   );
-  const damaged = fc.tuple(fc.json(), fc.nat(), fc.nat(2), fc.array(token, { maxLength: 2 })).map(
+  const json = fc.json({ depthSize: "large" });
+  const damaged = fc.tuple(json, fc.nat(), fc.nat(2), fc.array(token, { maxLength: 2 })).map(
     ([text, place, removed, added]) => {
       const at = place % (text.length + 1);
       return text.slice(0, at) + added.join("") + text.slice(at + removed);
@@ -37,7 +38,8 @@ Deno.test("the scanner and JSON.parse accept the same texts", async () => {
 });
 
 Deno.test("compact removes the white space between tokens, and nothing else", async () => {
-  await fc.assert(fc.property(fc.jsonValue(), fc.constantFrom("", " ", "\t\r"), (value, indent) => {
+  const values = fc.jsonValue({ depthSize: "large" });
+  await fc.assert(fc.property(values, fc.constantFrom("", " ", "\t\r"), (value, indent) => {
     const scanner = new JsonScanner(bytesOf(` ${JSON.stringify(value, null, indent)} `));
     assertEquals(new TextDecoder().decode(scanner.compact()), JSON.stringify(value));
   }));

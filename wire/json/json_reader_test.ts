@@ -59,12 +59,13 @@ const fragment: fc.Arbitrary<string> = fc.constantFrom(
   ],
   ...["\u001f", "\ufeff", "\u00a0", "/", "'", '"a"', '{"a":1}', "[1,2]", "1.5e-3", "01"],
 );
-const value: fc.Arbitrary<string> = fc.jsonValue({ maxDepth: 3 }).map((json) =>
+const value: fc.Arbitrary<string> = fc.jsonValue({ maxDepth: 3, depthSize: "large" }).map((json) =>
   JSON.stringify(json)
 );
 
 Deno.test("the reader accepts any JSON value, indented or not", async () => {
-  await fc.assert(fc.property(fc.jsonValue(), fc.nat(3), (json, indent) => {
+  const values = fc.jsonValue({ depthSize: "large" });
+  await fc.assert(fc.property(values, fc.nat(3), (json, indent) => {
     assert(isRead(encoder.encode(JSON.stringify(json, null, indent))));
   }));
 });

@@ -40,7 +40,9 @@ function valueOf(shape: JsonShape): Arbitrary {
       return fc.boolean();
     case "json":
       // A value that JSON text can hold: no minus zero, no null prototypes.
-      return fc.jsonValue({ maxDepth: 4 }).map((value) => JSON.parse(JSON.stringify(value)));
+      return fc.jsonValue({ maxDepth: 4, depthSize: "large" }).map((value) =>
+        JSON.parse(JSON.stringify(value))
+      );
     case "u64":
       return integer(0n, MAX_U64);
     case "i64":
@@ -121,7 +123,10 @@ const space: fc.Arbitrary<string> = fc.string({
   unit: fc.constantFrom(" ", "\n", "\r", "\t"),
   maxLength: 3,
 });
-const stranger: fc.Arbitrary<string> = fc.tuple(fc.nat(3), fc.jsonValue({ maxDepth: 3 })).map((
+const stranger: fc.Arbitrary<string> = fc.tuple(
+  fc.nat(3),
+  fc.jsonValue({ maxDepth: 3, depthSize: "large" }),
+).map((
   [name, value],
 ) => `"unknown_${name}":${JSON.stringify(value)}`);
 

@@ -109,7 +109,7 @@ Deno.test("logging, cloning or posting a copy is never noticed", () => {
 Deno.test("a read differs from the original only if it is noticed", async () => {
   const key = fc.constantFrom("a", "b", "0");
   const values = [fc.constantFrom(1, null, "x", "x".repeat(150), "x".repeat(1500), () => {})];
-  const data = fc.anything({ key, values, maxDepth: 4, maxKeys: 3 });
+  const data = fc.anything({ key, values, maxDepth: 4, maxKeys: 3, depthSize: "large" });
   await fc.assert(
     fc.property(data, fc.array(key, { maxLength: 4 }), (a, path) => {
       const read: Use = (error) => {

@@ -37,7 +37,13 @@ Deno.test("a copy keeps the short members of a large one", () => {
 });
 
 Deno.test("any value can be thrown, and plain data comes back equal", async () => {
-  const anything = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true });
+  const anything = fc.anything({
+    depthSize: "large",
+    withBigInt: true,
+    withDate: true,
+    withMap: true,
+    withSet: true,
+  });
   await fc.assert(fc.property(anything, (value) => {
     copyOf(value);
     copyOf(Object.assign(new Error("", { cause: value }), { value }));
