@@ -8,8 +8,8 @@ import { installedPeer, run } from "../../support/install.ts";
 import { poll, within } from "../../support/poll.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 
-const PACKAGES = "bullmq@6.9.14 @bull-board/{api,express,nestjs}@9.15.3 @nestjs/bullmq@12.0.2 " +
-  "@nestjs/common@12.9.0 @nestjs/core@12.9.0 @nestjs/platform-express@12.9.0 " +
+const PACKAGES = "bullmq@6.9.14 @bull-board/{api,express}@9.16.0 @bull-board/nestjs@9.15.3 " +
+  "@nestjs/bullmq@12.0.2 @nestjs/{common,core,platform-express}@12.9.0 " +
   "reflect-metadata@0.2.2 rxjs@7.8.2";
 const MANIFEST = {
   type: "module",
