@@ -136,7 +136,8 @@ export async function pressButtons(app: Application, test: Deno.TestContext): Pr
     await ask("PUT rate-limit/release");
     assertEquals((await ask("GET metrics")).completed.data, []);
     // Workers are unknown. An empty list would put a warning on every queue.
-    assertEquals([(await tab()).hasWorkers, await ask("GET workers")], [null, { workers: null }]);
+    const { hasWorkers } = await app.ask(`GET ${API}/queues/has-workers`);
+    assertEquals([hasWorkers.reports, await ask("GET workers")], [null, { workers: null }]);
     // The statistics page crashes without these two numbers.
     const { version, uptime, memory } = await app.ask(`GET ${API}/redis/stats`);
     assertMatch(version, /^Felix/);
