@@ -30,7 +30,7 @@ Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
 Deno.test("--help and --version need no settings", async () => {
   const version = await run(MAIN, ["--version"]);
-  assertEquals([version.code, version.stdout], [0, "felix-broker 0.11.0\n"]);
+  assertEquals([version.code, version.stdout], [0, "felix-broker 0.12.0\n"]);
   const help = await run(MAIN, ["--help"]);
   assertEquals(help.code, 0);
   assertStringIncludes(help.stdout, "--print-config");

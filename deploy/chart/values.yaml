@@ -6,7 +6,7 @@
 server:
   # For new releases. Changing it later replaces the pods, and their data is not migrated.
   enabled: false
-  image: felix-broker:0.11.0
+  image: felix-broker:0.12.0
   # The number of hosts given to `felix cluster init` and `felix cluster add`.
   replicas: 3
   # Broker processes of each pod. Request two cores and 2Gi for each of several.
@@ -57,7 +57,7 @@ tokens: felix-tokens
 found: false
 
 controlplane:
-  image: felix-controlplane:0.11.0
+  image: felix-controlplane:0.12.0
   # Odd, and not to be changed afterwards.
   replicas: 3
   storage: 2Gi
@@ -67,7 +67,7 @@ controlplane:
     requests: { cpu: 100m, memory: 256Mi }
 
 broker:
-  image: felix-broker:0.11.0
+  image: felix-broker:0.12.0
   replicas: 3
   # Serve Kafka clients on port 9092.
   kafka: false

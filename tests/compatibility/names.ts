@@ -73,3 +73,15 @@ async function helpOf(program: string): Promise<string> {
 function flagsIn(text: string): string[] {
   return [...text.matchAll(/^(?: {2}|\| `)(?:-\w, )?(--[a-z-]+)/gm)].map(([, flag]) => flag!);
 }
+
+// `deno run -A tests/compatibility/names.ts COMMIT` records this checkout as the last release.
+if (import.meta.main) {
+  const [release] = Deno.args;
+  if (release === undefined) throw new TypeError("usage: names.ts COMMIT");
+  const lines = [...await todaysNames()].map(([name, what]) => [`${name}:`, ...what].join(" "));
+  const folder = new URL("released/", import.meta.url);
+  await Deno.remove(folder, { recursive: true });
+  await Deno.mkdir(new URL(release, folder), { recursive: true });
+  await Deno.writeTextFile(new URL(`${release}/names.txt`, folder), `${lines.sort().join("\n")}\n`);
+  await Deno.writeTextFile(new URL("releases.txt", folder), `${release}\n`);
+}
