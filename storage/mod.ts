@@ -36,7 +36,7 @@ export type { BodyShape, LogBody } from "./log/log_bodies.ts";
 export type { BodyPage, LogPage, ReadLimits, RunPage } from "./log/log_read.ts";
 export type { Generations } from "./log/metadata/generations.ts";
 export { OpenSegments } from "./log/open_segments.ts";
-export type { RetentionGuard, RetentionPolicy } from "./log/retention.ts";
+export type { RetentionGuard, RetentionLeader, RetentionPolicy } from "./log/retention.ts";
 export { writeFileSynced } from "./log/segment.ts";
 export { SegmentLog } from "./log/segment_log.ts";
 export type { StagedAppend } from "./log/segment_log.ts";

@@ -68,12 +68,12 @@ export class DurableGroups {
 
   constructor(options: DurableGroupsOptions) {
     this.#options = options;
-    const { store, isReplicated, isCompact, groups: { after, warn } } = options;
+    const { store, isCompact, groups: { after, warn } } = options;
     const groupsOf = (key: ShardKey): ShardGroups | undefined => {
       const log = store.find("streams", key);
       return this.open().find(([shard, groups]) => shard.active && groups.log === log)?.[1];
     };
-    guardJobs({ store, after, isReplicated, isCompact, groupsOf });
+    guardJobs({ store, after, isCompact, groupsOf });
     const check = unlimitedQueueCheck(warn);
     store.onRetained = () => check(this.unlimitedBytes());
   }

@@ -79,3 +79,13 @@ Deno.test("among three machines, only another broker's agreement makes a clock t
     assertEquals(seen(), ["doubted", 0, true]);
   }
 });
+
+Deno.test("after a jump back, records get the time before it until the majority agrees", () => {
+  const { clock, time, beat } = machine();
+  const errorMs = () => clock.stampMs() - START_MS - time.monotonicMs;
+  beat(0);
+  time.offsetMs = -HOUR_MS;
+  assertEquals([errorMs(), clock.state], [0, "doubted"]);
+  beat(0);
+  assertEquals([errorMs(), clock.state], [-HOUR_MS, "right"]);
+});

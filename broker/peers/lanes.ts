@@ -21,6 +21,7 @@ export function laneOf(message: PeerMessage, streams: number): number {
       return 1 + hash(`${tenant}/${namespace}/${name}/${shard}`) % shared;
     }
     case Kind.fence:
+    case Kind.streamFence:
     case Kind.inSync:
     case Kind.leaseRequest:
     case Kind.leaseRelease:

@@ -6,7 +6,14 @@ import type { PeerFailure } from "./counters.ts";
 import { dial } from "./dial.ts";
 import { FrameStream } from "./frame_stream.ts";
 import { CONTROL, laneOf } from "./lanes.ts";
-import { decodeFrame, Kind, ProtocolError, READ_LEASE, readableBy } from "./protocol/mod.ts";
+import {
+  decodeFrame,
+  Kind,
+  ProtocolError,
+  READ_LEASE,
+  readableBy,
+  STREAM_HEAD,
+} from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 import { FIRST_BATCH_BYTES, SendWindow } from "./send_window.ts";
 import type { PeerSetup } from "./setup.ts";
@@ -14,7 +21,7 @@ import { proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
 
 /** The capability bits of this release (spec/replication.md §4.1). */
-export const CAPABILITIES: bigint = 0x20ffn | READ_LEASE;
+export const CAPABILITIES: bigint = 0x20ffn | READ_LEASE | STREAM_HEAD;
 
 /** A response, or the reason for its absence. */
 export type PeerOutcome = PeerMessage | PeerFailure;

@@ -1,11 +1,12 @@
-// Tests that read lease messages are sent only to brokers that announce support for them; other
-// brokers receive a plain fence request.
+// Tests that the variants of a fence, for read leases and for a stream's base, are sent only to
+// brokers that announce support for them; other brokers receive a plain fence request.
 
 import { assertEquals } from "@std/assert";
 import { nativeTransport } from "@felix/transport";
 import { issueCertificate } from "@felix/transport/certificates";
 import { FrameStream } from "./frame_stream.ts";
 import { decodeFrame, Kind } from "./protocol/mod.ts";
+import { answerMessage, readRequest } from "./replication_messages.ts";
 import { ALPN } from "./setup.ts";
 import { authority, clusterTest, SHARD } from "./testing/peers_fixture.ts";
 import { nextFrame } from "./testing/raw_broker_fixture.ts";
@@ -24,17 +25,31 @@ clusterTest("lease requests, grants and releases arrive intact", async (cluster)
   }
 });
 
-clusterTest("read lease fields are omitted for a peer that lacks them", async (cluster) => {
+clusterTest("a vote says where a stream begins", async (cluster) => {
+  const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
+  const answer = { kind: "fenced", ...END, head: { base: 1, leaderBase: 2 } } as const;
+  b.answer = () => Promise.resolve(answer);
+  assertEquals(await a.peers.ask("broker-b", SHARD, "stream", LEADER, { kind: "fence" }), answer);
+});
+
+Deno.test("a leader that sends a plain fence gets a plain vote", () => {
+  const message = { kind: Kind.fence, shard: { ...SHARD, generation: 7 }, log: "stream" } as const;
+  const request = readRequest({ correlation: 1, incarnation: null, message })!;
+  const answer = { kind: "fenced", ...END, head: { base: 1, leaderBase: 2 } } as const;
+  assertEquals(answerMessage(request, answer), { kind: Kind.fenceOk, ...END });
+});
+
+clusterTest("a peer that lacks the variants is sent plain fences", async (cluster) => {
   const a = await cluster.start("broker-a");
   const { cert, key } = await issueCertificate(authority, { names: ["older"] });
   const address = { hostname: "127.0.0.1", port: 0 };
   const listener = await nativeTransport.listen({ ...address, cert, key, alpn: ALPN });
   cluster.addresses.set("older", listener.address);
-  const answers = Promise.all(
-    (["request", "release"] as const).map((lease) =>
-      a.peers.ask("older", SHARD, "cache", LEADER, { kind: "fence", lease })
-    ),
-  );
+  const answers = Promise.all([
+    a.peers.ask("older", SHARD, "cache", LEADER, { kind: "fence", lease: "request" }),
+    a.peers.ask("older", SHARD, "cache", LEADER, { kind: "fence", lease: "release" }),
+    a.peers.ask("older", SHARD, "stream", LEADER, { kind: "fence" }),
+  ]);
   const connection = await (await listener.accept())!.accept();
   const stream = new FrameStream(Promise.resolve((await connection.acceptBidirectional())!));
   const next = async () => decodeFrame((await nextFrame(stream))!);
@@ -54,12 +69,12 @@ clusterTest("read lease fields are omitted for a peer that lacks them", async (c
   const hello = { kind: Kind.helloCapableOk, node: "older", bits: 0x20ffn };
   stream.send((await next()).correlation, hello);
 
-  const fences = [await next(), await next()];
+  const fences = [await next(), await next(), await next()];
   for (const { correlation } of fences) stream.send(correlation, { kind: Kind.fenceOk, ...END });
   const received = await answers;
   back.close();
   await back.closed;
   await listener.close();
-  assertEquals(fences.map(({ message }) => message.kind), [Kind.fence, Kind.fence]);
-  assertEquals(received, Array(2).fill({ kind: "fenced", ...END }));
+  assertEquals(fences.map(({ message }) => message.kind), Array(3).fill(Kind.fence));
+  assertEquals(received, Array(3).fill({ kind: "fenced", ...END }));
 });

@@ -26,6 +26,8 @@ export interface ReplicationRequest {
   readonly shard: ShardKey;
   readonly log: LogName;
   readonly request: LogRequest;
+  /** Whether the sender reads a vote that says where the stream begins. */
+  readonly readsHead?: true;
 }
 
 /** The message for a request about `log` of a shard. */
@@ -44,6 +46,7 @@ export function requestMessage(
     case "rebuild":
       return { kind: Kind.replicateRebuild, shard: ref, log, base: request.base };
     case "fence":
+      if (log === "stream") return { kind: Kind.streamFence, shard: ref, log };
       return { kind: request.lease ? LEASE_KINDS[request.lease] : Kind.fence, shard: ref, log };
     case "in_sync":
       return { kind: Kind.inSync, shard: ref, log };
@@ -75,6 +78,8 @@ export function readRequest({ message, incarnation }: PeerFrame): ReplicationReq
       return made(message.log, { kind: "rebuild", base: message.base });
     case Kind.fence:
       return made(message.log, { kind: "fence" });
+    case Kind.streamFence:
+      return { ...made(message.log, { kind: "fence" }), readsHead: true };
     case Kind.leaseRequest:
       return made(message.log, { kind: "fence", lease: "request" });
     case Kind.leaseRelease:
@@ -90,7 +95,10 @@ export function readRequest({ message, incarnation }: PeerFrame): ReplicationReq
   }
 }
 
-export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswer): PeerMessage {
+export function answerMessage(
+  { ref, log, readsHead }: ReplicationRequest,
+  answer: LogAnswer,
+): PeerMessage {
   switch (answer.kind) {
     case "stored":
       return { kind: Kind.replicateOk, durable: answer.durable };
@@ -99,8 +107,9 @@ export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswe
       // On the wire, a commit offset past the log's end encodes that the replica may lack committed
       // records.
       const commit = isUnverified ? end + 1 : answer.commit;
-      const kind = answer.isLeaseGranted ? Kind.leaseGranted : Kind.fenceOk;
-      return { kind, end, commit, lastGeneration: lastGeneration ?? LOST };
+      const vote = { end, commit, lastGeneration: lastGeneration ?? LOST };
+      if (readsHead && answer.head) return { kind: Kind.streamFenceOk, ...vote, ...answer.head };
+      return { kind: answer.isLeaseGranted ? Kind.leaseGranted : Kind.fenceOk, ...vote };
     }
     case "fetched":
       return { kind: kindFor(answer.batch), shard: ref, log, ...answer.batch };
@@ -117,12 +126,15 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
     case Kind.replicateOk:
       return { kind: "stored", durable: message.durable };
     case Kind.fenceOk:
+    case Kind.streamFenceOk:
     case Kind.leaseGranted: {
       const { end, commit, lastGeneration } = message;
       const last = lastGeneration === LOST ? null : lastGeneration;
       const known = commit > end ? { commit: 0, isUnverified: true } : { commit };
       const lease = message.kind === Kind.leaseGranted && { isLeaseGranted: true };
-      return { kind: "fenced", end, lastGeneration: last, ...known, ...lease };
+      const head = message.kind === Kind.streamFenceOk &&
+        { head: { base: message.base, leaderBase: message.leaderBase } };
+      return { kind: "fenced", end, lastGeneration: last, ...known, ...lease, ...head };
     }
     case Kind.replicateTimedRecords:
     case Kind.replicateExtendedRecords:

@@ -3,6 +3,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
+import { guardOf } from "../../tests/support/clusters/bare_replicas.ts";
 import { ReplicaLog } from "./replica_log.ts";
 import { SHARD, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
@@ -26,8 +27,9 @@ async function held(broker: TestDriver): Promise<string> {
 
 /** Runs retention so that it removes every record that it is allowed to. */
 async function expire(broker: TestDriver): Promise<void> {
-  await logOf(broker).roll();
-  await logOf(broker).retain({ maxBytes: 1 }, 1);
+  const log = logOf(broker);
+  await log.roll();
+  await log.retain({ maxBytes: 1 }, 1, guardOf(log));
 }
 
 /** Three replicas with leader `a`, all holding the record `x`. */
@@ -56,8 +58,8 @@ Deno.test("faults: a lagging replica leads if retention deleted the records it l
   await pass("b");
   await write(a, "y");
   await pass("b");
-  await logOf(c).roll();
-  await logOf(c).retain({ maxAgeMicros: 1 }, 1000);
+  await expire(a);
+  await expire(c);
   assertEquals([logOf(c).base, logOf(c).tail, logOf(b).tail], [2, 2, 1]);
   brokers.cutOff = ["a"];
   await brokers.assign({ generation: 2, ...LED_BY_B });

@@ -30,11 +30,19 @@ export interface ReplicationBatch {
   readonly epochs: readonly Epoch[];
 }
 
+/** Where a replica of a stream begins. */
+export interface LogHead {
+  /** The oldest record in its files. An earlier release may have removed too much. */
+  readonly base: number;
+  /** The base that its leader has sent, or that a majority has of its own; 0 after a restart. */
+  readonly leaderBase: number;
+}
+
 /** A leader's request to a replica. */
 export type LogRequest =
   /** Tells the follower to store these records. */
   | { readonly kind: "records"; readonly batch: ReplicationBatch }
-  /** The leader's log begins at `base`; reset or trim the follower's log to match. */
+  /** The leader has removed the records below `base`; the follower resets its log, or does so too. */
   | { readonly kind: "bootstrap"; readonly base: number }
   /** Tells the follower to rebuild its log from offset `base`, keeping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
@@ -81,6 +89,8 @@ export type LogAnswer =
     readonly lastGeneration: number | null;
     /** The replica may have lost records that it once acknowledged, as after a restore. */
     readonly isUnverified?: boolean;
+    /** Where a stream's replica begins; absent if its broker is older than 0.12.0. */
+    readonly head?: LogHead;
     /** The replica has granted the read lease that was requested. */
     readonly isLeaseGranted?: boolean;
   }

@@ -9,7 +9,7 @@ import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import type { Fenced, Stragglers } from "./fence_majority.ts";
 import type { Leadership } from "./messages.ts";
-import { furthest, neededOf } from "./rules/best_log.ts";
+import { furthest, inheritedBase, neededOf } from "./rules/best_log.ts";
 import { sameUntil } from "./rules/same_until.ts";
 
 /** Payload bytes of one fetch. */
@@ -72,6 +72,7 @@ export async function takeLead(
     const torn = await tornBatchStart(log, Math.max(...logs.map(({ commit }) => commit)));
     if (torn !== null && isCurrent()) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };
+    log.leaderBase = Math.max(log.leaderBase, inheritedBase(logs));
     return { kind: "leads", start: await beginGeneration(replica, self, needsRecord) };
   } catch (error) {
     const isStale = error instanceof StorageError && error.code === "stale_generation";

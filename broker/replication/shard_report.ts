@@ -44,9 +44,10 @@ export interface ReportedShard {
  */
 export function reportOf(
   { shard, successor, joining }: AssignedShard,
-  { set, shippers, state }: Leader,
+  leader: Leader,
   isIdle: boolean,
 ): ShardReport {
+  const { set, shippers, state } = leader;
   const { generation, isDraining, isQuorum } = set;
   const { kept, followers } = state;
   const halts = new Map<string, HaltedReplica>();
@@ -63,13 +64,19 @@ export function reportOf(
     isUnverified === true && held >= shippers[0]!.inherited;
   // List a follower only if it has also caught up on the shard's other logs, because the control
   // plane changes the replica set based on these offsets.
-  const reached = followers.filter(({ node, isReached, isUnverified, cursor }) =>
-    !halts.has(node) && !awaitsProbe(isUnverified, cursor.confirmed) && cursor.halted === null &&
+  const reached = followers.filter(({ node, isVoter, isReached, isUnverified, cursor }) =>
+    !halts.has(node) && (isVoter || !leader.lacksHead(node)) &&
+    !awaitsProbe(isUnverified, cursor.confirmed) && cursor.halted === null &&
     (isReached || kept === 0) &&
     shippers.slice(1).every((shipper) => shipper.holds(node, shipper.inherited))
   );
+  // A voter without the oldest records must not lead, and is to be copied again. Until then it
+  // stores and votes, so its offset still counts towards the majority that a set change needs.
+  for (const { node, isVoter } of followers) {
+    if (isVoter && leader.lacksHead(node)) halts.set(node, { node, reason: "diverged" });
+  }
   const caughtUp = reached.filter(({ node, isVoter }) =>
-    shippers.every((shipper) => {
+    !halts.has(node) && shippers.every((shipper) => {
       if (isDraining || (!isQuorum && !isVoter)) return shipper.isInSync(node);
       const { highWatermark, inherited, recentTail } = shipper;
       return shipper.holds(node, isQuorum ? Math.max(highWatermark, inherited) : recentTail);

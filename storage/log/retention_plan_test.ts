@@ -53,7 +53,8 @@ function logOf(scene: Scene): RetainedLog {
     const base = next;
     next += times.length;
     const bytes = RECORD_BYTES * times.length;
-    return { base, next, bytes, newestTimestampMicros: times.at(-1) ?? 0 };
+    const latestMicros = Math.max(0, ...times);
+    return { base, next, bytes, newestTimestampMicros: times.at(-1) ?? 0, latestMicros };
   };
   const sealed = scene.sealed.map(segmentOf);
   const active = segmentOf(scene.active);
@@ -77,13 +78,13 @@ Deno.test("retention keeps each record that must stay, and the active segment", 
   });
 });
 
-Deno.test("a whole segment goes by its last record's time, the size limit or a trim", async () => {
+Deno.test("a whole segment goes by its greatest time, the size limit or a trim", async () => {
   await check(({ policy, keepFrom }, log) => {
     const { maxBytes = Infinity } = policy;
-    const firstRetained = log.sealed.find(({ base, next, newestTimestampMicros }) => {
+    const firstRetained = log.sealed.find(({ base, next, newestTimestampMicros, latestMicros }) => {
       const isOversize = RECORD_BYTES * (log.active.next - base) > maxBytes &&
         RECORD_BYTES * (log.active.next - next) >= retainedBytes(maxBytes);
-      return !isOversize && !isExpired(newestTimestampMicros, policy);
+      return !isOversize && !(newestTimestampMicros > 0 && isExpired(latestMicros, policy));
     }) ?? log.active;
     const below = Math.min(Math.max(firstRetained.base, log.hiddenBelow), keepFrom);
     const { removed } = planRetention(log, policy, NOW_MICROS, keepFrom);

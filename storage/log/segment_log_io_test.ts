@@ -185,7 +185,11 @@ test("trimming removes the oldest whole sealed segments", async (directory) => {
 });
 
 Deno.test("size and age retention remove the oldest segments, never the active", () => {
-  const sealed = [10, 20, 30].map((time) => ({ bytes: 100, newestTimestampMicros: time }));
+  const sealed = [10, 20, 30].map((time) => ({
+    bytes: 100,
+    newestTimestampMicros: time,
+    latestMicros: time,
+  }));
   assertEquals(countExpired(sealed, 50, {}, 1e9), 0);
   assertEquals(countExpired(sealed, 50, { maxBytes: 350 }, 0), 0);
   assertEquals(countExpired(sealed, 50, { maxBytes: 349 }, 0), 1);
@@ -193,7 +197,7 @@ Deno.test("size and age retention remove the oldest segments, never the active",
   assertEquals(countExpired(sealed, 50, { maxAgeMicros: 5 }, 15), 0);
   assertEquals(countExpired(sealed, 50, { maxAgeMicros: 5 }, 16), 1);
   assertEquals(countExpired(sealed, 50, { maxAgeMicros: 5 }, 99), 3);
-  const unknown = [{ bytes: 100, newestTimestampMicros: 0 }];
+  const unknown = [{ bytes: 100, newestTimestampMicros: 0, latestMicros: 0 }];
   assertEquals(countExpired(unknown, 0, { maxAgeMicros: 5 }, 99), 0);
 });
 

@@ -17,6 +17,12 @@ const FAILED_SEEDS: Readonly<Record<string, FailedSeed>> = {
     seed: 93,
     seconds: 60,
   },
+  "a sole voter that reported a full disk gets followers again after its restart": {
+    subject: "replication",
+    profile: "disk",
+    seed: 16702224,
+    seconds: 20,
+  },
 };
 
 for (const [name, { seed, known, ...batch }] of Object.entries(FAILED_SEEDS)) {

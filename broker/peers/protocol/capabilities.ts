@@ -7,11 +7,18 @@ import { Kind } from "./kinds.ts";
 /** The capability bit by which a peer announces that it grants read leases. */
 export const READ_LEASE: bigint = 1n << 33n;
 
-/**
- * Returns `message`, but if the peer's capability `bits` lack `READ_LEASE`, replaces a read lease
- * request or release with a plain leadership check (`fence`).
- */
+/** The capability bit by which a peer announces that its votes say where a stream begins. */
+export const STREAM_HEAD: bigint = 1n << 34n;
+
+/** Returns `message`, or a plain `fence` in place of a variant that a peer with `bits` lacks. */
 export function readableBy(bits: bigint, message: PeerMessage): PeerMessage {
-  const isLease = message.kind === Kind.leaseRequest || message.kind === Kind.leaseRelease;
-  return isLease && (bits & READ_LEASE) === 0n ? { ...message, kind: Kind.fence } : message;
+  switch (message.kind) {
+    case Kind.leaseRequest:
+    case Kind.leaseRelease:
+      return (bits & READ_LEASE) === 0n ? { ...message, kind: Kind.fence } : message;
+    case Kind.streamFence:
+      return (bits & STREAM_HEAD) === 0n ? { ...message, kind: Kind.fence } : message;
+    default:
+      return message;
+  }
 }

@@ -63,6 +63,8 @@ export const Kind = {
   leaseRequest: 1010,
   leaseGranted: 1011,
   leaseRelease: 1012,
+  streamFence: 1013,
+  streamFenceOk: 1014,
 } as const;
 
 /** One of `Kind`. */

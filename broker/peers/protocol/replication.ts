@@ -32,12 +32,13 @@ export interface ReplicateRebuild {
 
 /**
  * A leader's request that a replica reject older leaders from now on. It may also request or
- * release a read lease. The `inSync` kind instead tells a replica that it holds all committed
+ * release a read lease, or ask where a stream begins. The `inSync` kind instead tells a replica that it holds all committed
  * records.
  */
 export interface Fence {
   readonly kind:
     | typeof Kind.fence
+    | typeof Kind.streamFence
     | typeof Kind.inSync
     | typeof Kind.leaseRequest
     | typeof Kind.leaseRelease;
@@ -82,6 +83,13 @@ export interface FenceOk {
   readonly lastGeneration: number;
 }
 
+/** A vote that also says where the replica of a stream begins. */
+export interface StreamFenceOk extends Omit<FenceOk, "kind"> {
+  readonly kind: typeof Kind.streamFenceOk;
+  readonly base: number;
+  readonly leaderBase: number;
+}
+
 /** Any replication message other than a record batch. */
 export type ReplicationMessage =
   | ReplicateBootstrap
@@ -90,7 +98,8 @@ export type ReplicationMessage =
   | ReplicateFetch
   | ReplicateOk
   | ReplicateError
-  | FenceOk;
+  | FenceOk
+  | StreamFenceOk;
 
 export function bootstrappedLog(kind: ReplicateBootstrap["kind"]): LogName {
   return BOOTSTRAPPED[kind];
@@ -185,10 +194,25 @@ const fenceOk: BodyCodec<FenceOk> = {
   },
 };
 
+const streamFenceOk: BodyCodec<StreamFenceOk> = {
+  read: (body) => ({
+    ...fenceOk.read(body, Kind.fenceOk),
+    kind: Kind.streamFenceOk,
+    base: body.u64(),
+    leaderBase: body.u64(),
+  }),
+  write(out, vote) {
+    fenceOk.write(out, { ...vote, kind: Kind.fenceOk });
+    out.u64n(vote.base);
+    out.u64n(vote.leaderBase);
+  },
+};
+
 export const REPLICATION: readonly (readonly [Kind, BodyCodec<ReplicationMessage>])[] = [
   ...Object.keys(BOOTSTRAPPED).map((kind) => [Number(kind) as Kind, bootstrap] as const),
   [Kind.replicateRebuild, rebuild],
   [Kind.fence, fence],
+  [Kind.streamFence, fence],
   [Kind.inSync, fence],
   [Kind.leaseRequest, fence],
   [Kind.leaseRelease, fence],
@@ -199,4 +223,5 @@ export const REPLICATION: readonly (readonly [Kind, BodyCodec<ReplicationMessage
   [Kind.replicateError, refusal],
   [Kind.fenceOk, fenceOk],
   [Kind.leaseGranted, fenceOk],
+  [Kind.streamFenceOk, streamFenceOk],
 ];

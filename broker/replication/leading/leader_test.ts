@@ -37,7 +37,8 @@ Deno.test("a leader steps down at once when it votes for a newer leader [FO11]",
   const waiting = assertRejects(() => a.write(RECORD), NotLeadingError);
   await brokers.elapse();
   const answer = await a.driver.answer({ node: "b", generation: 2 }, SHARD, { kind: "fence" });
-  assertEquals(answer, { kind: "fenced", end: 1, commit: 0, lastGeneration: 1 });
+  const head = { base: 0, leaderBase: 0 };
+  assertEquals(answer, { kind: "fenced", end: 1, commit: 0, lastGeneration: 1, head });
   assertEquals(a.leader, null);
   assert((await waiting).isWritten, "its outcome is unknown");
   await assertRejects(() => log.append(RECORD));

@@ -2,6 +2,7 @@
 // generation wins, then the longest log; a longer log of an older generation may end in
 // unacknowledged records.
 
+import type { LogHead } from "../messages.ts";
 import { majorityOf } from "./high_watermark.ts";
 
 /** The end of one replica's log, as compared in an election. */
@@ -17,6 +18,7 @@ export interface LogEnd {
    * an election, but it does not count towards the majority.
    */
   readonly isUnverified?: boolean;
+  readonly head?: LogHead;
 }
 
 /** The most advanced log, ignoring those whose history is damaged. */
@@ -36,6 +38,17 @@ export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const damaged = logs.filter(({ lastGeneration }) => lastGeneration === null);
   return logs.some(({ lastGeneration, commit }) => lastGeneration === 0 && commit > reached) ||
     (logs.length - damaged.length < majority && damaged.some(({ end }) => end > reached));
+}
+
+/**
+ * The base that a new leader takes over from its predecessors. A base counts only as far as it is
+ * committed, and only from a log of the newest generation: a later leader that did not know of it
+ * may have promised to keep those records.
+ */
+export function inheritedBase(logs: readonly LogEnd[]): number {
+  const newest = furthest(logs)?.lastGeneration;
+  const current = logs.filter(({ lastGeneration }) => lastGeneration === newest);
+  return Math.max(0, ...current.map(({ head, commit }) => Math.min(head?.leaderBase ?? 0, commit)));
 }
 
 function isAhead(one: LogEnd, other: LogEnd): boolean {

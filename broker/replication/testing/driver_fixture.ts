@@ -3,7 +3,7 @@
 
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { NewRecord, StagedAppend } from "@felix/storage";
-import { NO_CLIENTS, writeTo } from "../../../tests/support/clusters/bare_replicas.ts";
+import { guardOf, NO_CLIENTS, writeTo } from "../../../tests/support/clusters/bare_replicas.ts";
 import { assignedShard } from "../assigned_shard.ts";
 import type { AssignedShard, ShardAssignment } from "../assigned_shard.ts";
 import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
@@ -58,6 +58,7 @@ export class TestDrivers {
   /** Starts a broker, on the disk that it had or on an empty one. */
   async start(self: string, disk = new SimulatedDisk()): Promise<TestDriver> {
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+    store.guardOf = (_, log) => guardOf(log);
     await store.replicas.detectRestore(store.directories());
     const logged: unknown[] = [];
     const note = (_: string, { code }: Record<string, unknown>) => void logged.push(code);

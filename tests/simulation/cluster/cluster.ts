@@ -39,6 +39,9 @@ export const CHECKED = "checked";
 export const TAGGED = "tagged";
 /** The stream with ordered and filtered groups (`GroupViews`). */
 export const VIEWED = "viewed";
+/** The stream whose records are protected from its age limit in turns (`RetainedRecords`). */
+export const RETAINED = "retained";
+export const RETAINED_SECONDS = 2;
 /**
  * The retention size limit: two minimum-size segments. With a smaller limit, retention could remove
  * the newest records.
@@ -165,6 +168,7 @@ export class SimulatedCluster {
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
     await this.createStream(LIMITED, { retention });
+    await this.createStream(RETAINED, { retention: { max_age_seconds: RETAINED_SECONDS } });
     await this.createStream(CHECKED, { shards: SHARDS });
     await this.createStream(WORKED, { shards: SHARDS });
     await this.createStream(FLOWS, { shards: SHARDS });
@@ -183,6 +187,10 @@ export class SimulatedCluster {
     const durable = { kind: "Stream", delivery: "AtLeastOnce", durable: true };
     const body = { stream, ...durable, ...this.#shape, ...fields };
     await this.plane.ask("POST", `/v1/tenants/${TENANT}/namespaces/${namespace}/streams`, body);
+  }
+
+  async setRetention(stream: string, retention: object): Promise<void> {
+    await this.plane.ask("PATCH", `${RESOURCES}/streams/${stream}`, { retention });
   }
 
   async deleteStream(stream: string): Promise<void> {

@@ -7,6 +7,7 @@ import {
   FLOWS,
   LIMITED,
   NAMESPACE,
+  RETAINED,
   SCRATCH,
   SHARDED,
   type SimulatedCluster,
@@ -51,7 +52,7 @@ export async function replicaDifference(
       const name = `${log}/${stream}/${shard}`;
       // Require replicas to start at the same offset only if nothing is ever removed from the log:
       // they need not compact, trim or apply retention at the same time.
-      const shortened = [SHARDED, LIMITED, WORKED, FLOWS, ERASED.stream, ERASED.queue];
+      const shortened = [SHARDED, RETAINED, LIMITED, WORKED, FLOWS, ERASED.stream, ERASED.queue];
       const isWhole = log === "streams" && !shortened.includes(stream);
       const expected = await readLog(before.get(leader)!, log, stream, shard);
       if (typeof expected === "string") return `${name} on leader ${leader} ${expected}`;

@@ -31,7 +31,7 @@ export interface Profile {
   readonly copies: number;
   /** The replication factor to start with; the run changes it to `copies` under load. */
   readonly firstCopies?: number;
-  /** Size limit for retention; 0 disables it. */
+  /** Size limit for retention, which the run then keeps changing; 0 disables retention. */
   readonly retentionBytes: number;
   /** If set, clients also write commits, trims and records with headers. */
   readonly hasAllForms?: true;

@@ -5,6 +5,7 @@ import {
   type CrashShape,
   LogStore,
   type NewRecord,
+  type RetentionPolicy,
   type SegmentLog,
   SimulatedCrash,
   SimulatedDisk,
@@ -24,11 +25,13 @@ import type {
   Leader,
   Leadership,
   LogAnswer,
+  ShardLogName,
   ShardReport,
 } from "@felix/broker/replication";
 import { silentLog } from "@felix/service";
 import type { ShardAssignment } from "@felix/controlplane/metadata";
-import { NO_CLIENTS, writeTo } from "../../support/clusters/bare_replicas.ts";
+import { guardOf, NO_CLIENTS, writeTo } from "../../support/clusters/bare_replicas.ts";
+import { floorIn } from "./retention.ts";
 import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 /** The shard, as brokers name it. */
@@ -41,6 +44,8 @@ class Process {
   backlog: (() => void)[] | null = null;
   driver: ReplicationDriver | null = null;
   assigned: AssignedShard | null = null;
+  store: LogStore | null = null;
+  isRetaining = false;
 
   /** Runs `work` in this process, immediately or once the process is unfrozen. */
   run(work: () => void): void {
@@ -63,6 +68,12 @@ export class SimulatedBroker {
   store: string;
   /** Maximum duration of an fsync in milliseconds. */
   slowestSyncMs = 3;
+  /** How far the wall clock is ahead. */
+  clockOffsetMs = 0;
+  /** The stream's retention, as the broker last received it. */
+  policy: RetentionPolicy = {};
+  /** Whether the process has yet to register with the control plane. */
+  mustRegister = false;
   #process: Process | null = null;
   #wipes = 0;
 
@@ -89,6 +100,15 @@ export class SimulatedBroker {
     return this.#process?.driver?.logOf(KEY) ?? null;
   }
 
+  get journal(): SegmentLog | null {
+    return this.#process?.driver?.logOf(KEY, "group_cursors") ?? null;
+  }
+
+  /** The wall clock, which stamps the records. */
+  get nowMicros(): number {
+    return Math.floor((this.world.wallMs + this.clockOffsetMs) * 1000);
+  }
+
   /** The broker's replica report as the shard's leader; `null` if it has none. */
   get report(): ShardReport | null {
     return this.#process?.driver?.reports()[0]?.report ?? null;
@@ -98,6 +118,7 @@ export class SimulatedBroker {
   async start(): Promise<void> {
     const process = new Process();
     this.#process = process;
+    this.mustRegister = true;
     const { disk, world } = this;
     disk.beforeSync = () =>
       new Promise((resolve) =>
@@ -110,10 +131,13 @@ export class SimulatedBroker {
       disk,
       root: "/data",
       settings: { segmentBytes: 600, indexSpacingBytes: 200 },
-      nowMicros: () => Math.floor(world.nowMs * 1000) + 1,
+      nowMicros: () => this.nowMicros,
       owner: null,
     });
     if (process.isOver) return;
+    process.store = store;
+    store.guardOf = (_, log, policy) =>
+      guardOf(log, (end) => policy === this.policy ? floorIn(this.journal, end) : 0);
     process.driver = new ReplicationDriver({
       self: this.id,
       storeId: this.store,
@@ -121,7 +145,7 @@ export class SimulatedBroker {
       pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
       server: NO_CLIENTS,
       log: silentLog,
-      retentionOf: () => ({}),
+      retentionOf: () => this.policy,
       assignmentOf: () => process.assigned,
       askAbout: (_, leader, log) => (node, request) =>
         this.#ask(process, leader, node, { ...request, log }),
@@ -166,15 +190,26 @@ export class SimulatedBroker {
     this.#process?.run(work);
   }
 
-  assign(assignment: ShardAssignment): void {
+  assign(assignment: ShardAssignment, policy: RetentionPolicy): void {
     if (this.#process === null) return;
+    this.policy = policy;
+    this.#process.store?.setRetention("streams", KEY, policy);
     this.#process.assigned = assignedShard(KEY, assignment, true);
     void this.#process.driver?.follow(KEY);
   }
 
   /** Appends a client's records. */
-  async write(records: readonly NewRecord[]): Promise<StagedAppend> {
-    return await writeTo(this.leader, records);
+  async write(records: readonly NewRecord[], log?: ShardLogName): Promise<StagedAppend> {
+    return await writeTo(this.leader, records, log);
+  }
+
+  /** Runs a retention pass, unless one is running. */
+  async retain(): Promise<void> {
+    const process = this.#process;
+    if (process === null || process.isRetaining) return;
+    process.isRetaining = true;
+    await process.store?.retain();
+    process.isRetaining = false;
   }
 
   /** Confirms the broker's leadership with the other replicas. */

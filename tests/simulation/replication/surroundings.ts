@@ -6,6 +6,8 @@ import type { Random } from "../random.ts";
 export interface Surroundings {
   readonly random: Random;
   readonly nowMs: number;
+  /** The true wall clock. */
+  readonly wallMs: number;
   /** Schedules `run` for `delayMs` from now. */
   after(delayMs: number, run: () => void): void;
   /** Delivers a request to a broker and returns its response, unless either is lost. */

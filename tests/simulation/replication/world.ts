@@ -11,6 +11,7 @@ import { ControlPlane, SHARD } from "./control_plane.ts";
 import { CONTROL_PLANE, Network } from "./network.ts";
 import type { Profile } from "./profile.ts";
 import { anyRecord, plainRecord, textOf } from "./records.ts";
+import { Retention } from "./retention.ts";
 import { isCrash, SimulatedBroker } from "./simulated_broker.ts";
 import { textsOf, Violation, Witness } from "./witness.ts";
 import type { ShardRequest, Surroundings } from "./surroundings.ts";
@@ -18,6 +19,9 @@ import type { ShardRequest, Surroundings } from "./surroundings.ts";
 const CLIENTS = 3;
 /** Length of the fault-free period at the end of a run. */
 export const CALM_END_MS = 8000;
+/** The wall clock at the start of a run. */
+const START_MS = 1_000_000;
+const NO_LIMITS = {};
 
 export class World implements Surroundings {
   readonly queue = new EventQueue();
@@ -26,6 +30,8 @@ export class World implements Surroundings {
   readonly controlPlane: ControlPlane;
   readonly brokers = new Map<string, SimulatedBroker>();
   readonly witness = new Witness();
+  /** `null` if the profile has no retention. */
+  readonly #retention: Retention | null;
   readonly #serving = new Map<string, number | null>();
   #failure: unknown = null;
   #written = 0;
@@ -35,6 +41,7 @@ export class World implements Surroundings {
   constructor(readonly seed: number, readonly profile: Profile) {
     this.random = new Random(seed);
     this.network = new Network(this, profile);
+    this.#retention = profile.retentionBytes > 0 ? new Retention(this) : null;
     this.controlPlane = new ControlPlane(
       () => this.queue.now,
       profile.firstCopies ?? profile.copies,
@@ -57,6 +64,10 @@ export class World implements Surroundings {
 
   get nowMs(): number {
     return this.queue.now;
+  }
+
+  get wallMs(): number {
+    return START_MS + this.queue.now;
   }
 
   carry(
@@ -91,6 +102,7 @@ export class World implements Surroundings {
     }
     for (let client = 0; client < CLIENTS; client++) this.#write(client);
     this.#read();
+    this.#retention?.disturb(seconds * 1000 - CALM_END_MS);
     await this.queue.runUntil(seconds * 1000 - CALM_END_MS);
     this.#mend();
     await this.queue.runUntil(seconds * 1000 - 2000);
@@ -127,27 +139,24 @@ export class World implements Surroundings {
     });
   }
 
-  #retain({ log }: SimulatedBroker): void {
-    const { retentionBytes: maxBytes, hasAllForms } = this.profile;
-    if (maxBytes === 0 && !hasAllForms) return;
-    if (log === null || log.failure !== null || this.random.chance(0.8)) return;
-    log.retain(hasAllForms ? {} : { maxBytes }, this.queue.now * 1000).catch((error) => {
-      if (!(error instanceof StorageError)) this.ignoreCrash(error);
-    });
+  #retain(broker: SimulatedBroker): void {
+    if (this.#retention === null && !this.profile.hasAllForms) return;
+    if (this.random.chance(0.2)) broker.retain().catch(this.ignoreCrash);
   }
 
   #heard(broker: SimulatedBroker): void {
     const { controlPlane, network } = this;
     const { id, store } = broker;
-    if (!controlPlane.heartbeat(id, store) && !controlPlane.register(id, store)) return;
+    const isMember = !broker.mustRegister && controlPlane.heartbeat(id, store);
+    if (!isMember && !controlPlane.register(id, store)) return;
+    broker.mustRegister = false;
     this.#report(broker);
     const { assignment } = controlPlane;
     if (assignment === null) return;
     const delayMs = network.healed ? 0 : this.random.between(0, this.profile.newsMs);
-    this.after(
-      delayMs,
-      () => network.send(CONTROL_PLANE, id, () => broker.run(() => broker.assign(assignment))),
-    );
+    const policy = this.#retention?.policy ?? NO_LIMITS;
+    const assign = () => broker.run(() => broker.assign(assignment, policy));
+    this.after(delayMs, () => network.send(CONTROL_PLANE, id, assign));
   }
 
   #report({ id, report }: SimulatedBroker): void {
@@ -194,8 +203,13 @@ export class World implements Surroundings {
         isAnswered = true;
       };
       this.after(2000, next);
+      const micros = broker.nowMicros;
+      const stamped = this.#retention
+        ? records.map((each) => ({ ...each, timestampMicros: micros }))
+        : records;
       broker.run(() =>
-        broker.write(records).then(({ first }) => {
+        broker.write(stamped).then(({ first }) => {
+          records.forEach((_, at) => this.#retention?.acked(first + at, micros));
           records.forEach((record, at) => witness.acked(first + at, textOf(record)));
           this.#hash = Math.imul(this.#hash ^ first ^ Math.floor(this.queue.now), 0x0100_0193);
           next();
@@ -233,6 +247,7 @@ export class World implements Surroundings {
       this.#serving.set(id, serves);
       if (serves !== null) await this.witness.opened(id, serves, log!);
     }
+    await this.#retention?.check();
   }
 
   #wantAll(): void {

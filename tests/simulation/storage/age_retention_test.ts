@@ -263,3 +263,40 @@ Deno.test("a crash while overdue records leave loses no other record", async () 
   });
   assert(states > 30, `${states} states`);
 });
+
+Deno.test("a segment expires by its greatest time, also after a restart", async () => {
+  const times = [600, 700, 100];
+  const { disk, log, store, append, retainAt } = await filled(times, { indexSpacingBytes: 1 });
+  await log.roll();
+  await append([700]);
+  assertEquals(await retainAt(1400), [...times, 700]);
+  await store.close();
+  const restarted = await open(disk, { indexSpacingBytes: 1 });
+  assertEquals(await restarted.retainAt(1400), [...times, 700]);
+  assertEquals(await restarted.retainAt(1501), []);
+});
+
+Deno.test("a time in the future does not keep a segment", async () => {
+  const { log, retainAt } = await filled([100, 90_000, 150]);
+  await log.roll();
+  assertEquals(await retainAt(951), []);
+});
+
+Deno.test("the records below an offset have expired only if each of them has", async () => {
+  const { log } = await filled([100, 700, 150, 90_000, 200, 800]);
+  const expired = (nowMicros: number) =>
+    Promise.all(
+      [1, 2, 3, 4, 5, 6, 7].map((offset) => log.hasExpiredBelow(offset, POLICY, nowMicros)),
+    );
+  assertEquals(await expired(1100), [true, false, false, false, false, false, false]);
+  assertEquals(await expired(1501), [true, true, true, false, true, false, false]);
+});
+
+Deno.test("by size, records have expired if those after them fill the limit's minimum", async () => {
+  const { log } = await open();
+  const sizes = [...Array(100).fill(10), ...Array(10).fill(100_000)];
+  await log.append(sizes.map((size) => ({ payload: new Uint8Array(size) })));
+  // The minimum is seven eighths of the limit.
+  const expired = (offset: number) => log.hasExpiredBelow(offset, { maxBytes: 800_000 }, 0);
+  assertEquals([await expired(103), await expired(104)], [true, false]);
+});

@@ -25,6 +25,7 @@ import type { JobWorkers } from "./job_workers.ts";
 import { LimitedJobs } from "./limited_jobs.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
 import { PostponedJobs } from "./postponed_jobs.ts";
+import { RetainedRecords } from "./retained_records.ts";
 import { ROUTINES } from "./routines.ts";
 import { TimedJobs } from "./timed_jobs.ts";
 import { WorkedJobs } from "./worked_jobs.ts";
@@ -214,13 +215,15 @@ export class Workload {
     const postponed = new PostponedJobs(this.#cluster, client);
     this.#workers = worked.workers;
     const debounced = new DebouncedJobs(this.#cluster, client);
+    const retained = new RetainedRecords(this.#cluster, client);
     worked.workers.otherQueues.push(flows, debounced);
-    this.#jobs = [timed, limited, worked, flows, contested, postponed, debounced];
+    this.#jobs = [timed, limited, worked, flows, contested, postponed, debounced, retained];
     const started = timed.start(this.#consumers[0]!.client);
     await Promise.all([
       started,
-      ...[limited, worked, flows, contested, postponed].map((jobs) => jobs.start()),
+      ...[limited, worked, flows, contested, postponed, retained].map((jobs) => jobs.start()),
     ]);
+    this.#repeat(100, () => retained.step());
     this.#repeat(500, () => contested.step());
     this.#repeat(3000, () => postponed.add());
     this.#repeat(300, () => debounced.step());

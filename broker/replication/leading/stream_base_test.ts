@@ -1,0 +1,138 @@
+// Only a stream's leader decides what retention removes (spec/replication.md §8.6).
+
+import { assertEquals } from "@std/assert";
+import { SimulatedDisk } from "@felix/storage";
+import { refusal } from "../messages.ts";
+import { SHARD, type TestDriver, threeReplicas } from "../testing/driver_fixture.ts";
+
+const RECORD = [{ payload: new Uint8Array(1000) }];
+const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
+
+const logOf = ({ driver }: TestDriver) => driver.logOf(SHARD)!;
+const basesOf = (...brokers: TestDriver[]) => brokers.map((broker) => logOf(broker).base);
+
+/** Three replicas, each with three records in a segment of their own, and an empty active one. */
+async function filled(isQuorum = true) {
+  const replicas = await threeReplicas(isQuorum);
+  for (let count = 0; count < 3; count++) {
+    await replicas.a.write(RECORD);
+    await replicas.pass();
+    for (const broker of [replicas.a, replicas.b, replicas.c]) await logOf(broker).roll();
+  }
+  return replicas;
+}
+
+/** A retention pass whose size limit leaves `records` records. */
+function retain({ store }: TestDriver, records: number): Promise<void> {
+  store.setRetention("streams", SHARD, { maxBytes: 1100 * records + 100 });
+  return store.retain();
+}
+
+Deno.test("a follower removes what its leader has removed, whatever its own limit", async () => {
+  const { a, b, c } = await filled();
+  await retain(b, 1);
+  assertEquals(basesOf(a, b, c), [0, 0, 0]);
+  await retain(a, 2);
+  await retain(b, 1);
+  await retain(c, 3);
+  assertEquals(basesOf(a, b, c), [1, 1, 1]);
+});
+
+Deno.test("a leader that is cut off removes nothing, unless the consistency is Leader", async () => {
+  for (const isQuorum of [true, false]) {
+    const { brokers, pass, a } = await filled(isQuorum);
+    brokers.cutOff = ["a"];
+    await Promise.all([retain(a, 1), Promise.resolve().then(() => pass("a"))]);
+    assertEquals([logOf(a).base, logOf(a).leader!.base], isQuorum ? [0, 0] : [2, 2]);
+  }
+});
+
+Deno.test("a leader deletes records only once a majority has the base", async () => {
+  const { brokers, pass, a } = await filled();
+  brokers.intercept = (_, __, { kind }) => kind === "bootstrap" ? null : undefined;
+  await Promise.all([retain(a, 1), pass()]);
+  await Promise.all([retain(a, 1), pass()]);
+  assertEquals([logOf(a).base, logOf(a).leader!.base], [0, 2]);
+  delete brokers.intercept;
+  await pass();
+  await retain(a, 1);
+  assertEquals(logOf(a).base, 2);
+});
+
+Deno.test("a follower that refuses the base, as one of 0.11.0 may, stays in sync", async () => {
+  const { brokers, pass, a } = await filled();
+  let sent = 0;
+  brokers.intercept = (_, __, { kind }) =>
+    kind === "bootstrap" && ++sent ? refusal("log_conflict", "the log holds 3 to 3") : undefined;
+  await retain(a, 1);
+  assertEquals([logOf(a).base, sent], [2, 2]);
+  await pass();
+  assertEquals([a.report!.caughtUp, a.report!.halted], [["b", "c"], []]);
+});
+
+Deno.test("a new leader that missed the base takes it from a vote", async () => {
+  const { brokers, pass, a, b } = await filled();
+  await pass("b");
+  await retain(a, 1);
+  brokers.cutOff = ["a"];
+  await brokers.assign(LED_BY_B);
+  assertEquals([b.leader?.isServing, logOf(b).leader!.base], [true, 2]);
+});
+
+Deno.test("a follower that has restarted is sent the base again", async () => {
+  const { brokers, pass, a, b } = await filled();
+  await retain(a, 1);
+  brokers.stop("b");
+  await b.store.close();
+  const restarted = await brokers.start("b", b.disk);
+  await brokers.assign({});
+  await pass();
+  await retain(restarted, 3);
+  assertEquals(basesOf(restarted), [2]);
+});
+
+Deno.test("without a quorum, a follower gets the base after the journal entries for it", async () => {
+  const { brokers, pass, a, b } = await filled(false);
+  await a.write(RECORD, "group_cursors");
+  await pass();
+  brokers.intercept = (node, log) => node === "b" && log === "group_cursors" ? null : undefined;
+  await a.write(RECORD, "group_cursors");
+  await retain(a, 1);
+  await pass();
+  assertEquals(logOf(b).leaderBase, 0);
+  delete brokers.intercept;
+  await pass();
+  assertEquals(logOf(b).leaderBase, 2);
+});
+
+Deno.test("a leader follows a replica that has removed only expired records", async () => {
+  const { pass, a, b } = await filled();
+  a.store.setRetention("streams", SHARD, { maxBytes: 2300 });
+  await logOf(b).trimBefore(1);
+  await pass();
+  assertEquals([logOf(a).leader!.base, a.report!.caughtUp, a.report!.halted], [1, ["b", "c"], []]);
+});
+
+Deno.test("a replica that lacks retained records is reported, and copied again", async () => {
+  const { brokers, pass, a, b } = await filled();
+  await logOf(b).trimBefore(2);
+  await pass();
+  const { caughtUp, halted, offsets } = a.report!;
+  assertEquals([caughtUp, halted], [["c"], [{ node: "b", reason: "diverged" }]]);
+  // As a voter it keeps its log, and still counts towards a majority.
+  assertEquals([offsets["b"], b.done], [3, ["open"]]);
+  await brokers.assign({ generation: 2, joining: "b", joining_is_learner: true });
+  for (let round = 0; round < 3; round++) await pass();
+  assertEquals([logOf(b).base, logOf(b).tail], [0, logOf(a).tail]);
+  assertEquals([a.report!.caughtUp, a.report!.halted], [["b", "c"], []]);
+  assertEquals(b.done.filter((step) => step === "set aside").length, 1);
+});
+
+Deno.test("the only voter applies its own limit", async () => {
+  const { brokers, a } = await filled();
+  await brokers.start("c", new SimulatedDisk());
+  await brokers.assign({ generation: 2, replicas: ["c"], joining: "c", joining_is_learner: true });
+  brokers.cutOff = ["a"];
+  await retain(a, 1);
+  assertEquals(logOf(a).base, 2);
+});
