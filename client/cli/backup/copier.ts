@@ -5,6 +5,7 @@
 import type { BackupLog, BackupOpenedMessage } from "@felix/wire";
 import { ProtocolError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
+import type { BrokerClocks, Moment } from "./broker_clocks.ts";
 import type { BackupFolder } from "./folder.ts";
 import { resourcesOf, shardId } from "./manifest.ts";
 import type { Piece, Resource, SavedLog } from "./manifest.ts";
@@ -26,20 +27,29 @@ export type Shards = Record<string, readonly SavedLog[]>;
 /** A finished copy of a shard. */
 export interface Copy {
   readonly logs: readonly SavedLog[];
-  /** The latest append time of the last records that it added to its logs; -1 if it added none. */
-  readonly newestMicros: number;
+  /** Whether it has records that the shard's last copy lacked. */
+  readonly hasAdded: boolean;
+  /** Whether it ends at the moment, rather than with its snapshot. */
+  readonly isCut: boolean;
+  /** Whether the shard had records that its last copy lacked, before or after the moment. */
+  readonly hasChanged: boolean;
 }
 
 /** One call of `Copier.copy`, which may take several transfers. */
 interface Task {
   readonly id: string;
   readonly writer: PieceWriter;
-  readonly untilMicros: number;
+  readonly clocks: BrokerClocks;
+  readonly moment: Moment | null;
   readonly lastMicros: Map<string, number>;
   /** When its latest transfer asked for a snapshot, on the monotonic clock. */
   askedMs: number;
   /** Whether it has cut logs in which the times run back. */
   hasStep: boolean;
+  /** What its latest transfer found. */
+  broker: string;
+  isCut: boolean;
+  hasChanged: boolean;
 }
 
 type GrowingLog = Omit<SavedLog, "next" | "pieces"> & { next: number; pieces: Piece[] };
@@ -69,8 +79,6 @@ export class Copier {
   readonly #added = new Map<string, Map<string, number>>();
   /** By shard and log, the time of the last record that this backup has added. */
   readonly #endMicros = new Map<string, number>();
-  /** How far the fastest broker's clock is at least ahead of the command's, once one has said. */
-  #aheadMs: number | null = null;
   /** Whether a shard has timed out. */
   #isHurried = false;
   #checkpointMs = performance.now();
@@ -92,19 +100,15 @@ export class Copier {
     this.#isDue = isDue;
   }
 
-  /** A time that both the command's clock and a broker's have reached. */
-  reachedMs(): number {
-    return this.#clock.nowMs() + Math.min(this.#aheadMs ?? 0, 0);
-  }
-
   /**
-   * Copies a shard as it was at `untilMicros`, or as it is if that is no longer possible. Returns
-   * the copy, or the reason that the broker could not serve it.
+   * Copies a shard as it was at `moment`, or as it is if that is no longer possible, and tells
+   * `clocks` the times that it meets. Returns the copy, or why the broker could not serve it.
    */
   async copy(
     resource: Resource,
     shard: number,
-    untilMicros: number,
+    clocks: BrokerClocks,
+    moment: Moment | null,
   ): Promise<Copy | "deleted" | FelixError> {
     const id = shardId(resource, shard);
     if (!this.#checked.has(id)) await this.#check(id);
@@ -115,7 +119,18 @@ export class Copier {
     const lastMicros = this.#added.get(id) ?? new Map<string, number>();
     this.#added.set(id, lastMicros);
     const writer = this.#takeWriter();
-    const task: Task = { id, writer, untilMicros, lastMicros, askedMs: 0, hasStep: false };
+    const task: Task = {
+      id,
+      writer,
+      clocks,
+      moment,
+      lastMicros,
+      askedMs: 0,
+      hasStep: false,
+      broker: "",
+      isCut: false,
+      hasChanged: false,
+    };
     const clock = this.#clock;
     let isDeleted = false;
     try {
@@ -145,9 +160,12 @@ export class Copier {
       this.#idleWriters.push(writer);
     }
     // After a clock has stepped back, one time is not the same moment in each of a shard's logs.
-    if (task.hasStep) return await this.copy(resource, shard, Infinity);
+    if (task.hasStep) return await this.copy(resource, shard, clocks, null);
     this.#added.delete(id);
-    return { logs: this.#held[id]!, newestMicros: Math.max(-1, ...lastMicros.values()) };
+    for (const micros of lastMicros.values()) clocks.copied(task.broker, micros);
+    const hasAdded = lastMicros.size > 0;
+    const hasChanged = hasAdded || task.hasChanged;
+    return { logs: this.#held[id]!, hasAdded, isCut: task.isCut, hasChanged };
   }
 
   /**
@@ -227,14 +245,17 @@ export class Copier {
     { logs: opened, now_micros, steady_ms }: BackupOpenedMessage,
     progressed: () => void,
   ): Promise<void> {
-    const { id, writer, untilMicros, lastMicros } = task;
-    if (now_micros !== undefined) {
-      const aheadMs = Number(now_micros) / 1000 - this.#clock.nowMs();
-      this.#aheadMs = Math.max(this.#aheadMs ?? aheadMs, aheadMs);
-    }
+    const { id, writer, lastMicros, askedMs } = task;
+    const { broker } = stream;
+    const answeredMs = this.#clock.monotonicMs();
+    const reading = now_micros === undefined
+      ? null
+      : { nowMicros: Number(now_micros), askedMs, answeredMs };
+    if (reading !== null) task.clocks.read(broker, reading);
+    const untilMicros = task.moment?.microsOn(broker, reading) ?? Infinity;
     const heldOf = ({ log }: BackupLog) => this.#held[id]!.find((each) => each.log === log);
-    const elapsedMs = this.#clock.monotonicMs() - (this.#askedMs.get(id) ?? this.#startedMs);
-    this.#askedMs.set(id, task.askedMs);
+    const elapsedMs = answeredMs - (this.#askedMs.get(id) ?? this.#startedMs);
+    this.#askedMs.set(id, askedMs);
     // An older broker does not say, which leaves only the records' times to show a step.
     const isSteady = Number(steady_ms ?? Infinity) > elapsedMs;
     const isCut = untilMicros < Infinity && isSteady && !this.#unfinished.has(id) &&
@@ -243,6 +264,9 @@ export class Copier {
     const logs = opened.map((log) => logToFill(log, heldOf(log), isCut));
     this.#held[id] = logs;
     const lacking = logs.filter((log) => endOfPieces(log) < log.next);
+    task.broker = broker;
+    task.isCut = isCut;
+    task.hasChanged = lacking.length > 0;
     for (let page = 0; page < PAGES_IN_FLIGHT && lacking.length > 0; page++) {
       stream.send({ type: "deno.backup_read" });
     }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { FelixError } from "../../errors/felix_error.ts";
 import { usageError } from "../flags.ts";
-import { damaged, PIECE_NAME, seal, unseal } from "./manifest.ts";
+import { contentOf, damaged, PIECE_NAME, seal, unseal } from "./manifest.ts";
 import type { Manifest, Piece } from "./manifest.ts";
 import type { Volume } from "./volume.ts";
 
@@ -17,6 +17,7 @@ const FOLLOWER = "follower";
 const PIN_NAME = /^restoring-(\d+)$/;
 /** The checkpoint of an interrupted backup. */
 const PARTIAL = "partial.json";
+const KEEP = "keep.json";
 /**
  * Bytes read from a data file at a time; small enough for the sending channel to reuse its buffer.
  */
@@ -159,9 +160,31 @@ export class BackupFolder {
 
   /** Whether a follower runs. */
   async isFollowed(): Promise<boolean> {
-    if (!await this.#wasFollowed()) return false;
+    if (!await this.wasFollowed()) return false;
     using probe = await this.volume.tryLock(join(this.path, FOLLOWER));
     return probe === null;
+  }
+
+  /** Whether a follower has ever run. */
+  async wasFollowed(): Promise<boolean> {
+    return await this.volume.size(join(this.path, FOLLOWER)) >= 0;
+  }
+
+  /** How many backups the folder keeps. @throws {FelixError} `unsupported` */
+  async storedKeep(): Promise<number | "none" | "damaged"> {
+    const path = join(this.path, KEEP);
+    const text = await this.volume.readText(path);
+    return text === null ? "none" : contentOf<{ keep: number }>(text, path)?.keep ?? "damaged";
+  }
+
+  /** Stores how many backups a locked folder keeps. On a full disk, forgets the old number. */
+  async storeKeep(keep: number): Promise<void> {
+    try {
+      await this.#replace(KEEP, seal({ keep }));
+    } catch (error) {
+      if ((error as { code?: unknown }).code !== "ENOSPC") throw error;
+      await this.volume.remove(join(this.path, KEEP));
+    }
   }
 
   /** The numbers of the backups whose restore is unfinished, oldest first. */
@@ -171,7 +194,7 @@ export class BackupFolder {
 
   /** Keeps a follower from replacing a backup, if the folder has ever had one. */
   async pin(number: number): Promise<void> {
-    if (await this.#wasFollowed()) await this.#touch(`restoring-${number}`);
+    if (await this.wasFollowed()) await this.#touch(`restoring-${number}`);
   }
 
   async unpin(number: number): Promise<void> {
@@ -243,10 +266,6 @@ export class BackupFolder {
   async #touch(name: string): Promise<void> {
     const file = await this.volume.append(join(this.path, name));
     file.close();
-  }
-
-  async #wasFollowed(): Promise<boolean> {
-    return await this.volume.size(join(this.path, FOLLOWER)) >= 0;
   }
 
   /** The numbers in the names that match `form`, in ascending order. */

@@ -7,6 +7,7 @@ import { jsonLine } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { createBackup } from "./create.ts";
 import type { BackupFolder } from "./folder.ts";
+import { rememberKeep, resolveKeep } from "./keep.ts";
 import type { Manifest } from "./manifest.ts";
 import { Progress } from "./progress.ts";
 import { dropReplaced, prune, sweep } from "./prune.ts";
@@ -76,7 +77,7 @@ export class Follower {
   async #round(): Promise<boolean> {
     const folder = this.#folder;
     const { clock } = this.#world;
-    const { keep, cycle } = this.#settings;
+    const { cycle } = this.#settings;
     const note = (text: string) => this.#warn(text);
     const progress = new Progress(this.#call, { signal: this.#stop.signal, note });
     const site = this.#site ??= await this.#world.open(this.#call, SHORT_TIMEOUT_MS);
@@ -85,6 +86,7 @@ export class Follower {
       this.#warn(`waiting for another command that writes to ${folder.path}`);
       return false;
     }
+    const keep = await resolveKeep(folder, this.#settings.keep);
     const recent = await folder.recent();
     const round = roundAfter(recent, clock.nowMs());
     const manifest = await createBackup({ site, folder, progress, clock, keep, cycle, round });
@@ -94,6 +96,7 @@ export class Follower {
     if (manifest.outdated.length > 0) await this.#disconnect();
     await dropReplaced(folder, [...recent, manifest]);
     const pruned = isHourly ? await prune(folder, keep) : NOTHING_PRUNED;
+    await rememberKeep(folder, keep);
     if (Math.abs(clock.nowMs() - this.#sweptMs) >= SWEEP_MS) {
       await sweep(folder);
       this.#sweptMs = clock.nowMs();

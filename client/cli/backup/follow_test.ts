@@ -42,17 +42,15 @@ async function follow(scene: Scene, rounds: number): Promise<string> {
   return follower.printed.join("");
 }
 
-Deno.test("a follower needs --keep, and so does a command that prunes beside it", async () => {
+Deno.test("a follower needs --keep, also in a directory that has stored one", async () => {
   const { scene } = busyScene();
   await assertRejects(() => scene.run("create DIR --follow"), Error, "give --keep");
   await assertRejects(() => scene.run("create DIR --interval-ms 5"), Error, "needs --follow");
   await assertRejects(() => scene.run(`${FOLLOW} --interval-ms 0`), Error, "is from 1 to");
   const follower = scene.start(FOLLOW);
   await scene.rounds(1);
-  for (const line of ["prune DIR", "create DIR --recheck"]) {
-    await assertRejects(() => scene.run(line), Error, "give --keep");
-  }
   await follower.stop();
+  await assertRejects(() => scene.run("create DIR --follow"), Error, "give --keep");
   await scene.run("prune DIR");
 });
 
@@ -85,7 +83,7 @@ Deno.test("an outage leaves the newest complete backup and one incomplete one", 
   const printed = await follow(scene, 10);
   assertEquals(printed.match(/events\/0 cannot be read/g)?.length, 1);
   assertEquals(kindsIn(scene), ["hourly", "quick", "incomplete"]);
-  const restore = scene.start("restore DIR", scene.newCluster());
+  const restore = scene.start(`restore DIR --backup ${scene.written}`, scene.newCluster());
   await assertRejects(() => restore.ended, Error, "the restore lacks");
   assertMatch(restore.printed.join(""), /newest complete backup is that of .*: --backup 3\b/);
   events.isDown = false;
@@ -114,7 +112,8 @@ Deno.test("a backup that is not of one moment says so, and the last that is stay
   assertMatch(await follow(scene, 3), /not of one moment: stream t1\/default\/events\/0 may/);
   assertEquals(kindsIn(scene), ["hourly", "quick", "skewed"]);
   assertMatch(await scene.run("verify DIR"), /Backup 5 is not of one moment/);
-  assertMatch(await scene.run("restore DIR", scene.newCluster()), /of one moment .* --backup 2\b/);
+  const restored = await scene.run("restore DIR --backup 5", scene.newCluster());
+  assertMatch(restored, /of one moment .* --backup 2\b/);
   const { skewed } = JSON.parse(await scene.run("create OTHER --json"));
   assertEquals(skewed, ["stream t1/default/events/0"]);
 });

@@ -136,13 +136,25 @@ export function seal(content: object): string {
 }
 
 /**
- * Verifies and parses the output of `seal`.
+ * Verifies and parses a manifest or a checkpoint.
  * @throws {FelixError} `backup_damaged`, `unsupported`
  */
 export function unseal<Content extends Pick<Manifest, "shards">>(
   text: string,
   path: string,
 ): Content {
+  const content = contentOf<Content>(text, path);
+  if (content && piecesOf(content.shards).every(({ file }) => PIECE_NAME.test(file))) {
+    return content;
+  }
+  throw damaged(`${path} is damaged: delete it, and the other backups remain usable`);
+}
+
+/**
+ * Verifies and parses the output of `seal`; `null` if it is damaged.
+ * @throws {FelixError} `unsupported`
+ */
+export function contentOf<Content>(text: string, path: string): Content | null {
   let file: { format?: unknown; crc32?: unknown; content: Content } | null = null;
   try {
     file = JSON.parse(text);
@@ -153,11 +165,8 @@ export function unseal<Content extends Pick<Manifest, "shards">>(
     const message = `${path} has format ${file.format}: use a newer release of felix`;
     throw new FelixError("unsupported", { message, operation: "backup" });
   }
-  const isIntact = file?.format === FORMAT &&
-    file.crc32 === crc32(JSON.stringify(file.content ?? null)) &&
-    piecesOf(file.content.shards).every((piece) => PIECE_NAME.test(piece.file));
-  if (isIntact) return file!.content;
-  throw damaged(`${path} is damaged: delete it, and the other backups remain usable`);
+  if (file?.format !== FORMAT) return null;
+  return file.crc32 === crc32(JSON.stringify(file.content ?? null)) ? file.content : null;
 }
 
 /** The error for a backup that cannot be used. */

@@ -3,6 +3,8 @@
 // shard that may end at another moment than the rest is named.
 
 import { FelixError } from "../../errors/felix_error.ts";
+import { BrokerClocks } from "./broker_clocks.ts";
+import type { Moment } from "./broker_clocks.ts";
 import type { Copier, Copy, Shards } from "./copier.ts";
 import { holdsKafkaGroups, labelOf, resourcesOf, shardId, storedShards } from "./manifest.ts";
 import type { Manifest, Metadata, Resource } from "./manifest.ts";
@@ -39,8 +41,8 @@ export class Passes {
   readonly #behind = new Set<string>();
   /** The labels of the shards that may have an effect whose cause another shard lacks. */
   readonly #ahead = new Set<string>();
-  /** The moment: the newest append time that has been copied. */
-  #momentMicros = 0;
+  /** What the latest pass has learned of the brokers' clocks. */
+  #clocks = new BrokerClocks();
   /** Whether a stream or cache has been left out since the last pass began. */
   #hasDeletion = false;
 
@@ -57,9 +59,9 @@ export class Passes {
     const shards = shardsOf(this.#metadata);
     this.#progress.shards = shards.length;
     const copy = async (shard: Shard): Promise<void> => {
-      const result = await this.#copy(shard, Infinity);
+      const result = await this.#copy(shard, null);
       if (result instanceof FelixError) this.#outdated.add(shard.id);
-      else if (result !== null && !isKafka(shard)) this.#advance(shard, result, -1);
+      else if (result?.hasAdded && !isKafka(shard)) this.#ahead.add(shard.label);
       this.#progress.shardsDone++;
     };
     // Copy Kafka groups first, so that no committed offset is past the end of its stream's backup.
@@ -70,10 +72,12 @@ export class Passes {
   /** Extends the shards until none is ahead of the others, or the passes are used up. */
   async settle(lanes: number): Promise<void> {
     for (let pass = 0; pass < MAX_FURTHER_PASSES && this.#ahead.size > 0; pass++) {
-      const earlyMs = this.#momentMicros / 1000 + 1 - this.#copier.reachedMs();
-      if (pass > 0 && earlyMs > 0) await this.#clock.sleep(Math.min(earlyMs, MAX_WAIT_MS));
+      const moment = this.#clocks.moment(this.#clock.monotonicMs());
+      const earlyMs = this.#remainingMs(moment);
+      // A timer may fire up to a millisecond early.
+      if (earlyMs >= 0) await this.#clock.sleep(Math.min(earlyMs + 2, MAX_WAIT_MS));
       try {
-        await this.#further(lanes);
+        await this.#further(lanes, moment);
       } catch (error) {
         if (!(error instanceof FelixError)) throw error;
         this.#progress.note(`the shards cannot be brought to one moment: ${error.message}`);
@@ -101,22 +105,34 @@ export class Passes {
     return skewed.size === 0 ? contents : { ...contents, skewed: [...skewed].sort() };
   }
 
-  async #further(lanes: number): Promise<void> {
+  async #further(lanes: number, moment: Moment): Promise<void> {
     // If the moment is still to come, as after a clock stepped back, shards that are read later get
     // later records. Only a pass that adds nothing then shows that none is ahead.
-    const hasPassed = this.#momentMicros < this.#copier.reachedMs() * 1000;
+    const hasPassed = this.#remainingMs(moment) < 0;
     this.#adopt(await this.#site.metadata());
     // A deletion is an effect without a time, so take everything that may have come before it.
-    const untilMicros = this.#hasDeletion ? Infinity : this.#momentMicros;
-    const settledMicros = hasPassed ? this.#momentMicros : -1;
+    const until = this.#hasDeletion ? null : moment;
+    const changed: string[] = [];
+    this.#clocks = new BrokerClocks(this.#clocks);
     this.#hasDeletion = false;
     this.#ahead.clear();
     this.#behind.clear();
     await this.#pass(this.#movable(), lanes, async (shard) => {
-      const result = await this.#copy(shard, untilMicros);
+      const result = await this.#copy(shard, until);
       if (result instanceof FelixError) this.#behind.add(shard.id);
-      else if (result !== null) this.#advance(shard, result, settledMicros);
+      else if (result !== null) {
+        if (result.hasAdded && !(result.isCut && hasPassed)) this.#ahead.add(shard.label);
+        if (result.hasChanged) changed.push(shard.label);
+      }
     });
+    // A shard that has not changed ends at the moment, whatever its leader's clock says.
+    if (this.#clocks.castDoubtOn(moment, this.#clock.monotonicMs())) {
+      for (const label of changed) this.#ahead.add(label);
+    }
+  }
+
+  #remainingMs(moment: Moment): number {
+    return moment.remainingMs(this.#clock.monotonicMs(), this.#clock.nowMs());
   }
 
   /** Takes over the streams and caches that were created or deleted meanwhile. */
@@ -142,15 +158,9 @@ export class Passes {
     );
   }
 
-  /** Notes that a shard is ahead if its copy has added a record after `settledMicros`. */
-  #advance({ label }: Shard, { newestMicros }: Copy, settledMicros: number): void {
-    if (newestMicros > settledMicros) this.#ahead.add(label);
-    this.#momentMicros = Math.max(this.#momentMicros, newestMicros);
-  }
-
   /** Copies a shard; `null` if its stream or cache has been deleted. */
-  async #copy(shard: Shard, untilMicros: number): Promise<Copy | FelixError | null> {
-    const result = await this.#copier.copy(shard.resource, shard.index, untilMicros);
+  async #copy(shard: Shard, moment: Moment | null): Promise<Copy | FelixError | null> {
+    const result = await this.#copier.copy(shard.resource, shard.index, this.#clocks, moment);
     if (result === "deleted") {
       const isListed = resourcesOf(this.#metadata).includes(shard.resource);
       if (isListed) this.#noteDeletion(labelOf(shard.resource));

@@ -3,6 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../../tests/simulation/random.ts";
 import { SCOPE } from "./testing/model_cluster.ts";
+import type { ModelLog } from "./testing/model_cluster.ts";
 import { Scene } from "./testing/scene.ts";
 
 /** What shows the step: a record of the journal or of the stream, or only the broker's answer. */
@@ -134,4 +135,51 @@ Deno.test("a backup says once that it leaves out a stream that was deleted meanw
     notes.add(count);
   }
   assert(notes.has(1));
+});
+
+/**
+ * Backs up a shard on each of two brokers, while a program writes to both in turn. The second
+ * broker's clock is `aheadMs` ahead, and a request takes `travelMs` to reach a broker.
+ */
+async function backUpTwoClocks(aheadMs: (elapsedMs: number) => number, travelMs = 0) {
+  const scene = new Scene(new Random(1));
+  const { cluster, nowMs: startedMs } = scene;
+  const { logs } = cluster.create({ ...SCOPE, stream: "mail", shards: 2 });
+  const timeOf = (log: ModelLog) =>
+    scene.nowMs + (log === logs[1] ? aheadMs(scene.nowMs - startedMs) : 0);
+  cluster.leaderOf = (log) => `broker-${logs.indexOf(log)}`;
+  cluster.clockOf = (log) => ({ nowMs: timeOf(log), steadyMs: 1e9 });
+  cluster.onRequest = () => {
+    scene.nowMs += 5;
+    for (const log of logs) cluster.append(log, timeOf(log) * 1000);
+  };
+  cluster.roundTrip = (answer) => {
+    scene.nowMs += travelMs;
+    return answer();
+  };
+  await scene.run("create DIR --mib-per-second 100");
+  const { shards, skewed } = scene.manifests()[0]!;
+  const [first, second] = Object.values(shards).flat().map(({ next }) => next);
+  return { lead: first! - second!, isSkewed: skewed !== undefined };
+}
+
+const ONE_MOMENT = { lead: 0, isSkewed: false };
+
+Deno.test("a backup ends at one moment although one broker's clock is wrong", async () => {
+  for (const aheadMs of [-3_600_000, -2000, -50, 50, 2000, 3_600_000]) {
+    assertEquals(await backUpTwoClocks(() => aheadMs), ONE_MOMENT, `${aheadMs} ms`);
+  }
+});
+
+Deno.test("a backup ends at one moment although a broker's clock steps forward", async () => {
+  for (let stepMs = 0; stepMs < 150; stepMs += 5) {
+    const backup = await backUpTwoClocks((elapsedMs) => elapsedMs > stepMs ? 2000 : 0);
+    assertEquals(backup, ONE_MOMENT, `after ${stepMs} ms`);
+  }
+});
+
+Deno.test("slow answers make a backup skewed only if a clock is wrong", async () => {
+  assertEquals(await backUpTwoClocks(() => 0, 400), ONE_MOMENT);
+  assertEquals((await backUpTwoClocks(() => 3, 400)).isSkewed, false);
+  assertEquals((await backUpTwoClocks(() => -2000, 400)).isSkewed, true);
 });

@@ -2,9 +2,10 @@
 // not as it was when the backup began is named.
 
 import { FelixError } from "../../errors/felix_error.ts";
+import { usageError } from "../flags.ts";
 import type { BackupFolder } from "./folder.ts";
 import { kindOf, labelOf, outdatedShards, piecesIn, resourcesOf, shardId } from "./manifest.ts";
-import type { Manifest } from "./manifest.ts";
+import type { Manifest, Resource } from "./manifest.ts";
 import type { Step } from "./restore_plan.ts";
 
 /** A stream, cache or entry that is not restored, or only in part. */
@@ -52,6 +53,39 @@ export async function newestComplete(folder: BackupFolder): Promise<string> {
   if (best === undefined) return "No backup here is complete";
   const kind = best === complete.at(-1) ? "complete backup" : "backup of one moment";
   return `The newest ${kind} is that of ${best.started_at}: --backup ${best.number}`;
+}
+
+/**
+ * Refuses a backup that the operator has not named if it is not of one moment, or if it is
+ * incomplete and another is not: a restore cannot be undone. With `only`, other streams and caches
+ * do not count.
+ */
+export async function refuseFlawed(
+  folder: BackupFolder,
+  manifest: Manifest,
+  only?: Resource,
+): Promise<void> {
+  const counts = (shard: string) => only === undefined || shard.startsWith(`${labelOf(only)}/`);
+  const isIncomplete = ({ outdated }: Manifest) => outdated.some(counts);
+  // The logs of a single shard always end at one moment.
+  const isSkewed = ({ skewed = [] }: Manifest) => only?.shards !== 1 && skewed.some(counts);
+  if (!isIncomplete(manifest) && !isSkewed(manifest)) return;
+  const complete = (await folder.usable()).filter((each) =>
+    !isIncomplete(each) && (only === undefined || shardId(only, 0) in each.shards)
+  );
+  const sound = complete.findLast((each) => !isSkewed(each));
+  const better = sound ?? (isIncomplete(manifest) ? complete.at(-1) : undefined);
+  // The restore of an incomplete backup ends with an error that names what it lacks.
+  if (better === undefined && !isSkewed(manifest)) return;
+  const flaw = isIncomplete(manifest) ? "incomplete" : "not of one moment";
+  const choice = better === undefined
+    ? "No other is better. Give"
+    : `Give --backup ${better.number} for that of ${better.started_at}, which is complete ` +
+      `${sound ? "and" : "but not"} of one moment, or`;
+  usageError(
+    `nothing was restored, because the newest backup is ${flaw}. ` +
+      `${choice} --backup ${manifest.number} to restore the newest as it is`,
+  );
 }
 
 async function otherCopy(folder: BackupFolder, manifest: Manifest, step: Step): Promise<string> {

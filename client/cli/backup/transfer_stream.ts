@@ -43,6 +43,11 @@ export class TransferStream implements Disposable {
     return new TransferStream(await (await broker.anyLink()).openChannel());
   }
 
+  /** The address of the broker at the other end. */
+  get broker(): string {
+    return this.#channel.broker;
+  }
+
   /** Sends a request, without waiting for its response. */
   send(request: Message): void {
     this.#channel.append(request, this.#context);

@@ -408,7 +408,8 @@ class Sequence {
       throw new Violation("too many backups stay", `${backups.length} of ${keep}`);
     }
     const paths = [...this.#volume.files.keys()];
-    if (paths.filter((path) => path.endsWith(".json")).length > backups.length) return;
+    const referring = paths.filter((path) => path.endsWith(".json") && path !== "DIR/keep.json");
+    if (referring.length > backups.length) return;
     const needed = backups.flatMap(({ manifest }) => piecesOf(manifest.shards));
     for (const path of paths.filter((path) => path.endsWith(".records"))) {
       const { length } = this.#volume.files.get(path)!.bytes;

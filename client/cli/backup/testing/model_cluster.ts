@@ -43,6 +43,10 @@ export class ModelCluster {
   onRequest = (): void => {};
   /** What a log's leader says of its clock. Older brokers say nothing. */
   clockOf = (_: ModelLog): { nowMs: number; steadyMs: number } | null => null;
+  /** The address of a log's leader. */
+  leaderOf = (_: ModelLog): string => "first";
+  /** Runs `answer`, which opens a backup's transfer. A test can let time pass before and after. */
+  roundTrip = <Answer>(answer: () => Answer): Answer => answer();
   #broker = "first";
   readonly #unique: Counter;
 
@@ -148,30 +152,36 @@ export class ModelCluster {
 
   #transfer(plan: TransferPlan<Message["type"], unknown>, step: () => Promise<void>) {
     const request = plan.request as Extract<Message, { type: `deno.${string}_open` }>;
-    const log = this.#logOf(request.shard);
     const run = (stream: object, opened: object) =>
       plan.run(stream as never, opened as never, () => {});
     const check = async () => void (await step(), this.#logOf(request.shard));
     if (request.type === "deno.restore_open") {
+      const log = this.#logOf(request.shard);
       if (this.uploadsUntilDeath-- === 0) this.#broker = "spare";
       if (plan.address !== this.#broker) throw failure("connection", true);
       log.holder = plan.address;
       return run(upload(log, check), {});
     }
-    const named = [["groups", log.journal], ["streams", log]] as const;
-    const snapshots = named.flatMap(([name, each]) =>
-      each?.records.length ? snapshotOf(name, each, log.epochs ?? [], request.held) : []
-    );
-    const pages = snapshots.flatMap(({ pages }) => pages);
+    const { broker, opened, pages } = this.roundTrip(() => this.#open(request.shard, request.held));
     const page = async () => {
       await check();
       return pages.shift();
     };
+    return run({ broker, send() {}, page }, opened);
+  }
+
+  #open(shard: BackupShard, held: readonly HeldLog[]) {
+    const log = this.#logOf(shard);
+    const named = [["groups", log.journal], ["streams", log]] as const;
+    const snapshots = named.flatMap(([name, each]) =>
+      each?.records.length ? snapshotOf(name, each, log.epochs ?? [], held) : []
+    );
+    const pages = snapshots.flatMap(({ pages }) => pages);
     const logs = snapshots.map(({ opened }) => opened);
     const clock = this.clockOf(log);
     const times = clock &&
       { now_micros: BigInt(clock.nowMs * 1000), steady_ms: BigInt(clock.steadyMs) };
-    return run({ send() {}, page }, { logs, ...times });
+    return { broker: this.leaderOf(log), opened: { logs, ...times }, pages };
   }
 }
 

@@ -1,6 +1,6 @@
 // A seeded model test of the moment at which a backup ends (spec/backup.md §3.1). Programs write
 // while backups run, and each write is caused by all that were acknowledged before it, anywhere.
-// Meanwhile logs are compacted, leaders change, clocks step, and streams come and go.
+// Meanwhile logs are compacted, leaders change, clocks differ and step, and streams come and go.
 
 import type { Buffer } from "node:buffer";
 import { Random } from "../../../../tests/simulation/random.ts";
@@ -58,6 +58,8 @@ class Moments {
   /** When a compaction, failover, deletion or outage last gave a backup more to do. */
   #troubleMs = 0;
   readonly #deletions: { id: string; createdMs: number; atMs: number }[] = [];
+  /** The longest time that a broker takes to open a transfer. */
+  readonly #roundTripMs: number;
   #streams = 0;
   #failure: Violation | null = null;
 
@@ -66,6 +68,8 @@ class Moments {
     this.#trace = trace;
     this.#scene = new Scene(this.#random);
     for (let left = 3; left > 0; left--) this.#createStream();
+    this.#roundTripMs = this.#random.pick([0, 0, 4]);
+    this.#aheadMs[0] = this.#random.pick([0, 0, 0, 2, -2000, 2000]);
   }
 
   async run(): Promise<void> {
@@ -91,6 +95,18 @@ class Moments {
       const { leader } = this.#shards.find((shard) => shard.log === log)!;
       const nowMs = scene.nowMs + this.#aheadMs[leader]!;
       return { nowMs, steadyMs: scene.nowMs - this.#steppedMs[leader]! };
+    };
+    scene.cluster.leaderOf = (log) => `${this.#shards.find((shard) => shard.log === log)!.leader}`;
+    const travel = () => {
+      for (let left = random.below(this.#roundTripMs / 2 + 1); left > 0; left--) {
+        this.#write(++scene.nowMs);
+      }
+    };
+    scene.cluster.roundTrip = (answer) => {
+      travel();
+      const answered = answer();
+      travel();
+      return answered;
     };
     scene.onManifest = (manifest) => this.#failure ??= this.#judge(manifest);
     for (let left = 20; left > 0; left--) scene.cluster.onRequest();
@@ -175,7 +191,7 @@ class Moments {
   /** Sets one broker's clock, or all of them, to a wrong time or to the right one. */
   #stepClocks(): void {
     const { nowMs } = this.#scene;
-    const aheadMs = this.#random.pick([0, 0, 0, -30, 30, 60_000]);
+    const aheadMs = this.#random.pick([0, 0, 0, -30, 30, -2000, 2000, 60_000]);
     const chosen = this.#random.below(BROKERS + 2);
     for (const [broker, before] of this.#aheadMs.entries()) {
       if (chosen < BROKERS && broker !== chosen) continue;
@@ -197,6 +213,11 @@ class Moments {
     const past = this.#pastClocks.filter(({ untilMs }) => untilMs >= sinceMs);
     const all = [...this.#aheadMs, ...past.map(({ aheadMs }) => aheadMs)];
     return Math.max(...all) - Math.min(...all);
+  }
+
+  /** How much older than an effect a missing cause may be. A reading has whole milliseconds. */
+  #toleranceMs(sinceMs: number): number {
+    return Math.min(this.#disagreementMs(sinceMs), 2 * (this.#roundTripMs + 1));
   }
 
   #judge(manifest: Manifest): Violation | null {
@@ -235,7 +256,7 @@ class Moments {
       if (cause.atMs <= startedMs) return broken("write before the start is missing", cause);
       const isReferred = effects.some((e) => e.shard === cause.shard && e.atMs > cause.atMs);
       if (isReferred) return broken("logs of a shard disagree", cause);
-      if (!skewed && cause.atMs + this.#disagreementMs(startedMs) < newestMs) {
+      if (!skewed && cause.atMs + this.#toleranceMs(startedMs) < newestMs) {
         return broken("effect lacks its cause", cause);
       }
     }
