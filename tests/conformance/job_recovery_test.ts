@@ -348,3 +348,34 @@ test("waiting for a quota does not count against a job's timeout", async (queue)
   await job.result(SOON);
   assertEquals(runs, 6);
 }, { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "1" });
+
+for (const isStopping of [true, false]) {
+  const kind = isStopping ? "a stopping worker" : "a worker";
+  test(`${kind} does not retry a step that has lost a race, after the return`, async (queue) => {
+    using _warnings = captureWarnings(/failed after its caller had returned/);
+    const started = Promise.withResolvers<void>();
+    const failing = Promise.withResolvers<void>();
+    const attempts: number[] = [];
+    const slow = async ({ attempt }: StepContext) => {
+      attempts.push(attempt);
+      started.resolve();
+      await failing.promise;
+      throw new Error("too late");
+    };
+    await using worker = queue.work((job) =>
+      Promise.race([
+        // The backoff has ended by the time that the failure is stored.
+        job.step("slow", slow, { attempts: 3, backoff: { baseMs: 1, maxMs: 1 } }),
+        started.promise.then(() => "won"),
+      ])
+    );
+    const job = await queue.add(null);
+    await started.promise;
+    const closing = isStopping ? worker.stop() : undefined;
+    await sleep(10);
+    failing.resolve();
+    await closing;
+    assertEquals(await job.result(SOON), "won");
+    assertEquals(attempts, [1]);
+  });
+}

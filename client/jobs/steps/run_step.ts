@@ -117,7 +117,9 @@ async function attempt(
   store.reserve(name, "step");
   await store.commit();
   await store.load();
-  if (caller() === "gone") return run.halt(call);
+  // A step runs once without its caller. A return drops a backoff only while that is awaited, so a
+  // backoff that has ended while the failure was being stored arrives here.
+  if (caller() === "gone" || (caller() === "returned" && number > 1)) return run.halt(call);
   if (run.job.isStopping && call.outer === undefined && caller() === "open") {
     return run.handOver(call);
   }
