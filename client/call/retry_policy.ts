@@ -13,7 +13,7 @@ export interface ReconnectPolicy {
   readonly attempts?: number;
   /** Upper bound of the first random backoff, in milliseconds; doubles per retry. Default 200. */
   readonly backoffMs?: number;
-  /** Maximum backoff in milliseconds; default 2000. */
+  /** Maximum backoff in milliseconds; default 2000, and 400 while a call waits out an outage. */
   readonly maxBackoffMs?: number;
   /** Milliseconds after which a call is not tried again; none by default. */
   readonly deadlineMs?: number;
@@ -51,8 +51,8 @@ export interface ResolvedPolicy {
   readonly awaitsFailover?: boolean;
 }
 
-/** How long a call without a timeout waits in an outage, and the longest backoff in a failover. */
-const FAILOVER = { waitMs: 5000, maxBackoffMs: 400 };
+/** How long a call without a timeout waits in an outage, and the longest backoff in one. */
+const OUTAGE = { waitMs: 5000, maxBackoffMs: 400 };
 const LEADER_CHANGE_CODES = ["shard_unavailable", "not_leader", "leadership_lost", "draining"];
 
 /** Whether the error means that the broker cannot serve the shard, but another broker soon may. */
@@ -182,12 +182,12 @@ export function decideRetry(
   if (!idempotent && error.code === "broker_error") return REJECT;
   const { remainingMs = Infinity } = failed;
   const hasTime = remainingMs === Infinity
-    ? failed.elapsedMs < FAILOVER.waitMs
-    : remainingMs > FAILOVER.maxBackoffMs + ANSWER_MARGIN_MS;
+    ? failed.elapsedMs < OUTAGE.waitMs
+    : remainingMs > OUTAGE.maxBackoffMs + ANSWER_MARGIN_MS;
   const waits = policy.awaitsFailover && isOutage(error) && hasTime;
   if (failed.attempts >= policy.attempts && !waits) return REJECT;
   if (error.code === "not_found" && failed.notFoundMs >= NOT_FOUND_RETRY_MS) return REJECT;
-  const { maxBackoffMs } = waits && isLeaderChange(error) ? FAILOVER : policy;
+  const { maxBackoffMs } = waits ? OUTAGE : policy;
   const drawn = backoffDelayMs({ ...policy, maxBackoffMs }, failed.attempts - 1, random);
   const latestMs = waits ? remainingMs - ANSWER_MARGIN_MS : Infinity;
   const delayMs = Math.max(Math.min(drawn, latestMs), retryAfterMs(error));

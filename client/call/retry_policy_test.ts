@@ -130,3 +130,11 @@ Deno.test("an outage is waited out until just before the call's timeout", () => 
     assertEquals(decide(error, { ...late, remainingMs: 500 }).kind, "reject");
   }
 });
+
+Deno.test("a call that waits for a broker tries as often as one that waits for a leader", () => {
+  const down = new ConnectionError("dial", { message: "down", operation: "test" });
+  for (const error of [coded("shard_unavailable", "retry"), down]) {
+    const decision = decide(error, { attempts: 9, elapsedMs: 3000, remainingMs: 27_000 });
+    assertEquals(decision.kind === "again" && decision.delayMs, 200);
+  }
+});
