@@ -47,15 +47,19 @@ const Namespace = mapOf({
 const Tenant = mapOf({ id: Name, namespaces: listOf(Namespace, "name") });
 const Catalog = mapOf({ tenants: listOf(Tenant, "id") });
 
-/** Parses the YAML text of a catalog file. @throws {CatalogError} */
-export function parseCatalog(text: string): CatalogFile {
+/**
+ * Parses the YAML text of a catalog file. A stream without `durable` is durable if the broker that
+ * serves it `hasStorage`.
+ * @throws {CatalogError}
+ */
+export function parseCatalog(text: string, hasStorage = false): CatalogFile {
   const document = readYaml(text);
   if (document === null) return { tenants: [], streams: [], caches: [], isBlank: true };
-  return catalogOf(document);
+  return catalogOf(document, hasStorage);
 }
 
-/** The catalog of a parsed document. @throws {CatalogError} */
-export function catalogOf(document: unknown): CatalogFile {
+/** The catalog of a parsed document, with the same defaults. @throws {CatalogError} */
+export function catalogOf(document: unknown, hasStorage = false): CatalogFile {
   const { data, error } = Catalog.safeParse(document);
   if (error !== undefined) throw refusalOf(error);
   const streams: ListedStream[] = [];
@@ -71,7 +75,7 @@ export function catalogOf(document: unknown): CatalogFile {
           stream: name,
           shards: shards ?? 1,
           routing: routing ?? "modulo",
-          durable: durable ?? false,
+          durable: durable ?? hasStorage,
           retention: retention ? retentionPolicy(retention) : {},
           ...cleanup_policy === "compact" && { isCompact: true },
           ...kafka && { kafka },

@@ -40,15 +40,19 @@ tenants:
     namespaces:
       - name: default
         streams:
-          - { name: events } # shards: 1, routing: modulo, durable: false
+          - { name: events } # shards: 1, routing: modulo
+          - { name: typing, durable: false }
           - { name: wide, shards: 8, routing: jump_hash }
         caches:
           - { name: sessions, shards: 8 }
 \`\`\`
 
-\`shards\` is 1 to 1024, \`routing\` is \`modulo\` or \`jump_hash\`, and \`durable: true\` needs
-\`FELIX_DURABLE_STORAGE_DIR\`. A stream with \`cleanup_policy: compact\` keeps every record,
-whatever the retention. On SIGHUP the file is reloaded: new entries are
+\`shards\` is 1 to 1024, and \`routing\` is \`modulo\` or \`jump_hash\`. With
+\`FELIX_DURABLE_STORAGE_DIR\`, a stream is durable unless it has \`durable: false\`. Without that
+directory, streams are in memory and \`durable: true\` is refused. A stream with
+\`cleanup_policy: compact\` keeps every record, whatever the retention.
+
+On SIGHUP the file is reloaded: new entries are
 added, missing ones are removed, and a changed shard count, routing or durability is refused and
 logged. After a restart, or when an entry is listed again, another shard count or routing is
 accepted unless it would hide something: a cache's entries, a shard of a stream that has records,

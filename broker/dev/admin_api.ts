@@ -330,7 +330,7 @@ class ResourceList {
         ...common,
         kind: "Stream",
         delivery: "AtLeastOnce",
-        durable: durable ?? false,
+        durable: durable ?? !this.catalog.isInMemory,
         retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
         ...cleanup_policy && { cleanup_policy },
         ...kafkaSettingsOf(entry),

@@ -131,7 +131,7 @@ export async function serveConsole(
  * @throws {ClusterFailed} if they exit
  */
 async function startControlPlanes(
-  { state: directory, kafkaPort }: DevOptions,
+  { state: directory, kafkaPort, memory }: DevOptions,
   processes: Supervisor,
 ): Promise<ControlPlaneFile> {
   const state = join(directory, "controlplane");
@@ -144,6 +144,8 @@ async function startControlPlanes(
     {
       FELIX_LOG: "warn",
       FELIX_AUDIT_LOG_FILE: join(state, "audit.log"),
+      // Brokers without a data directory cannot replicate.
+      ...memory && { FELIX_DEFAULT_REPLICATION_FACTOR: "1" },
       ...kafkaPort !== undefined && kafkaControlPlaneSettings(BROKERS.length),
     },
   );

@@ -55,7 +55,7 @@ export async function createCatalog(
   for (const { name, shards } of caches) {
     const own = name === REPLICATED_CACHE &&
       (replicates ? REPLICATED : { display_name: UNREPLICATED });
-    await create(`${root}/caches`, name, { cache: name, shards, ...own });
+    await create(`${root}/caches`, name, { cache: name, shards, ...alone, ...own });
   }
   const cache = `${root}/caches/${REPLICATED_CACHE}`;
   if (replicates && JSON.parse((await ask("GET", cache)).text).display_name === UNREPLICATED) {

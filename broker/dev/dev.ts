@@ -94,7 +94,9 @@ async function run(options: DevOptions): Promise<number> {
     undefined,
     listed.created,
   );
-  const warning = catalog === null ? null : emptyCatalog(catalog, await readCatalog(catalog));
+  const warning = catalog === null
+    ? null
+    : emptyCatalog(catalog, await readCatalog(catalog, !options.memory));
   if (warning !== null) stderr(`dev: ${warning}\n`);
   removeIfThere(state.devFile);
   const alpnPort = await previousAlpnPort(state.directory, options.port ?? 5000);

@@ -34,7 +34,6 @@ export function kafkaControlPlaneSettings(brokers: number): Record<string, strin
     // Accept broker tokens, because the anonymous Kafka client creates topics with one.
     FELIX_CONTROLPLANE_ACCEPT_BROKER_AUDIENCE: "true",
     FELIX_EXCHANGE_TOKEN_TTL_SECONDS: `${ANONYMOUS_TTL_SECONDS}`,
-    FELIX_DEFAULT_REPLICATION_FACTOR: `${brokers}`,
     FELIX_INITIAL_BROKERS: `${brokers}`,
   };
 }

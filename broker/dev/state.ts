@@ -137,21 +137,19 @@ export async function writeCatalog(
   memory: boolean,
   created: Named = {},
 ): Promise<CatalogFile> {
-  const { text, file } = mergedCatalog(extra, merge(builtIn(memory), created));
+  const text = mergedCatalog(extra, merge(builtIn(memory), created));
+  const file = parseCatalog(text, !memory);
   await writeWhole(join(resolve(directory), CATALOG), text, 0o644);
   return file;
 }
 
 /** The built-in catalog with a parsed document added; touches no file. @throws {CatalogError} */
 export function developmentCatalog(extra: object, memory: boolean): CatalogFile {
-  return catalogOf(merge(builtIn(memory), extra as Named));
+  return catalogOf(merge(builtIn(memory), extra as Named), !memory);
 }
 
-/** `base` with another catalog's tenants, namespaces, streams and caches added. */
-function mergedCatalog(
-  extra: string | null,
-  base: Named,
-): { text: string; file: CatalogFile } {
+/** The text of `base` with another catalog's tenants, namespaces, streams and caches added. */
+function mergedCatalog(extra: string | null, base: Named): string {
   let merged = base;
   if (extra !== null) {
     const text = readExtra(extra);
@@ -163,8 +161,7 @@ function mergedCatalog(
       throw new CatalogError(`--catalog ${extra}: ${reason}`, { cause: error });
     }
   }
-  const text = stringify(merged);
-  return { text, file: parseCatalog(text) };
+  return stringify(merged);
 }
 
 function readExtra(path: string): string {

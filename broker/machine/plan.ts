@@ -142,7 +142,6 @@ function tls(prefix: string, directory: string): Variables {
 export function memberVariables(machine: Machine, env: Readonly<Variables>): Variables {
   const { cluster: { id, clusterId, ports, machines }, directory, bind, mayFound } = machine;
   return {
-    FELIX_DEFAULT_REPLICATION_FACTOR: "3",
     FELIX_CONTROLPLANE_METRICS_BIND: at(bind, ports.controlPlaneMetrics),
     ...env,
     // The control plane stops without a pre-drain delay: the local broker has already drained, and

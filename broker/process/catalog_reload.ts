@@ -5,6 +5,7 @@ import type { Logger } from "@felix/service";
 import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import type { RefusedChange } from "../catalog/list_change.ts";
+import type { BrokerSettings } from "../config/settings.ts";
 import { readCatalog } from "./prepare.ts";
 
 /** Applies `file` and returns the refused changes. `path` is `null` if it is not from a file. */
@@ -39,7 +40,10 @@ export function emptyCatalog(path: string, { streams, caches }: CatalogFile): st
 
 /** Reads the catalog file again and applies it. Never rejects. */
 export async function reloadCatalog(
-  path: string | null,
+  { catalogFile: path, durableStorageDir }: Pick<
+    BrokerSettings,
+    "catalogFile" | "durableStorageDir"
+  >,
   catalog: ListedCatalog,
   log: Logger,
 ): Promise<void> {
@@ -48,7 +52,7 @@ export async function reloadCatalog(
     return;
   }
   try {
-    const file = await readCatalog(path);
+    const file = await readCatalog(path, durableStorageDir !== null);
     const { length } = [...catalog.streams.list(), ...catalog.caches.list()];
     if (file.isBlank && length > 0) {
       const hint = "`tenants: []` in it removes every stream and cache";

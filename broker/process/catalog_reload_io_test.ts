@@ -17,7 +17,7 @@ Deno.test("a blank catalog file removes nothing; an explicit empty list does", a
   const log = createLog({ component: "broker", filter: "error", format: "json", write });
   const streamsAfter = async (text: string) => {
     await Deno.writeTextFile(path, text);
-    await reloadCatalog(path, catalog, log);
+    await reloadCatalog({ catalogFile: path, durableStorageDir: null }, catalog, log);
     return catalog.streams.list().length;
   };
   assertEquals(await streamsAfter(ONE), 1);

@@ -91,7 +91,7 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
 async function checkedCatalog(
   { catalogFile, durableStorageDir, kafka }: BrokerSettings,
 ): Promise<CatalogFile> {
-  const file = await readCatalog(catalogFile!);
+  const file = await readCatalog(catalogFile!, durableStorageDir !== null);
   const durable = file.streams.find((stream) => stream.durable);
   if (durable !== undefined && durableStorageDir === null) {
     const name = `${durable.tenant}/${durable.namespace}/${durable.stream}`;
@@ -104,13 +104,13 @@ async function checkedCatalog(
   return kafka.listen === null ? file : { ...file, enablesKafka: true };
 }
 
-/** The catalog in `path`. @throws {ConfigError} `bad_file` */
-export async function readCatalog(path: string): Promise<CatalogFile> {
+/** The catalog in `path`, for a broker with or without storage. @throws {ConfigError} `bad_file` */
+export async function readCatalog(path: string, hasStorage: boolean): Promise<CatalogFile> {
   // Imported lazily: the parser's library takes 7 MiB.
   const { parseCatalog } = await import("../catalog/parse_catalog.ts");
   const text = readText("FELIX_CATALOG_FILE", path);
   try {
-    return parseCatalog(text);
+    return parseCatalog(text, hasStorage);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new ConfigError("bad_file", `FELIX_CATALOG_FILE: ${path}: ${reason}`, { cause: error });

@@ -69,7 +69,7 @@ Deno.test("every file referenced by a setting is read and checked", async () => 
   await refused({ FELIX_CATALOG_FILE: path("catalog.yml") }, "tenant: unknown key");
   await refused({ FELIX_DEV_INFO: "[]" }, "FELIX_DEV_INFO");
   Deno.writeTextFileSync(path("catalog.yml"), "tenants: [{ id: t1 }]");
-  assertEquals((await readCatalog(path("catalog.yml"))).tenants, ["t1"]);
+  assertEquals((await readCatalog(path("catalog.yml"), false)).tenants, ["t1"]);
   const prepared = await prepare(load({ FELIX_CATALOG_FILE: path("catalog.yml") }));
   assertEquals(prepared.keySource, { kind: "file", path: keys });
 });

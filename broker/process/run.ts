@@ -259,7 +259,7 @@ async function stopped(
     reload: () => {
       void certificates.look();
       workers?.reload();
-      reloading = reloading.then(() => reloadCatalog(settings.catalogFile, catalog, log))
+      reloading = reloading.then(() => reloadCatalog(settings, catalog, log))
         .then(() => touchRunning(settings));
     },
   });

@@ -19,9 +19,9 @@ export interface CacheSpec {
   readonly displayName?: string;
   /** Number of shards, 1 to 1024; default 1. */
   readonly shards?: number;
-  /** Replicas per shard, leader included, 1 to 9; default 1, or 3 with `felix server`. */
+  /** Replicas per shard, leader included, 1 to 9; default 3, or the cluster's setting. */
   readonly replicationFactor?: number;
-  /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
+  /** Default `quorum` for two or more replicas, else `leader`. */
   readonly consistency?: Consistency;
   /** The size of keys and values above which entries are evicted; by default none is evicted. */
   readonly maxBytes?: number;
@@ -33,7 +33,10 @@ export interface CachePatch {
   readonly displayName?: string;
   /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency?: Consistency;
-  /** Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time. */
+  /**
+   * Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time.
+   * Raising it from 1 also sets `quorum`, unless the patch has a `consistency`.
+   */
   readonly replicationFactor?: number;
   /** The size of keys and values above which entries are evicted; `null` for no limit. */
   readonly maxBytes?: number | null;

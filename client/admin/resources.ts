@@ -4,15 +4,10 @@ import type { Query } from "./http/rest.ts";
 
 /**
  * Builds the query of a create request. It lets the control plane choose the consistency if none is
- * given and the replication factor is at least 3 or left to the cluster's default.
+ * given.
  */
-export function createQuery(
-  { consistency, replicationFactor = Infinity }: {
-    readonly consistency?: string;
-    readonly replicationFactor?: number;
-  },
-): Query {
-  return consistency === undefined && replicationFactor >= 3 ? { consistency: "auto" } : {};
+export function createQuery({ consistency }: { readonly consistency?: string }): Query {
+  return consistency === undefined ? { consistency: "auto" } : {};
 }
 
 /** Makes the bigint `incarnation` non-enumerable, so that `JSON.stringify` accepts `info`. */

@@ -39,9 +39,9 @@ export interface StreamSpec {
   readonly kind?: "stream" | "queue";
   /** Number of shards, 1 to 1024; default 1. */
   readonly shards?: number;
-  /** Replicas per shard, leader included, 1 to 9; default 1, or 3 with `felix server`. */
+  /** Replicas per shard, leader included, 1 to 9; default 3, or the cluster's setting. */
   readonly replicationFactor?: number;
-  /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
+  /** Default `quorum` for two or more durable replicas, else `leader`. */
   readonly consistency?: Consistency;
   /** The intended delivery guarantee; default `atLeastOnce`. */
   readonly delivery?: Delivery;
@@ -69,7 +69,10 @@ export interface StreamPatch {
   readonly durable?: boolean;
   /** An omitted limit is unchanged. */
   readonly retention?: Partial<StreamRetention>;
-  /** Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time. */
+  /**
+   * Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time.
+   * Raising it from 1 also sets `quorum`, unless the patch has a `consistency`.
+   */
   readonly replicationFactor?: number;
 }
 

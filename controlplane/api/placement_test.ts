@@ -83,17 +83,11 @@ Deno.test("the advice and the update that add replicas both lead to quorum", asy
   const { body } = await api.ask("GET /v1/fleet/findings", viewer);
   assertMatch(JSON.stringify(body), /--replication-factor 3 --consistency quorum/);
   const owner = await api.token("t1", "stream.manage:stream:t1/ns/*");
-  const warningOf = async (patch: object) => {
-    const { headers } = await createApp(api.options).request(
-      "/v1/tenants/t1/namespaces/ns/streams/a",
-      {
-        method: "PATCH",
-        headers: { authorization: `Bearer ${owner}`, "content-type": "application/json" },
-        body: JSON.stringify(patch),
-      },
-    );
-    return headers.get("x-felix-warnings") ?? "";
-  };
-  assertMatch(await warningOf({ replication_factor: 3 }), /still leader.*--consistency quorum/);
-  assertEquals(await warningOf({ replication_factor: 3, consistency: "Leader" }), "");
+  const response = await createApp(api.options).request("/v1/tenants/t1/namespaces/ns/streams/a", {
+    method: "PATCH",
+    headers: { authorization: `Bearer ${owner}`, "content-type": "application/json" },
+    body: JSON.stringify({ replication_factor: 3 }),
+  });
+  assertEquals((await response.json()).consistency, "Quorum");
+  assertEquals(response.headers.get("x-felix-warnings"), null);
 });

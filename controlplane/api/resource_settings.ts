@@ -1,47 +1,85 @@
-// Defaults and checks for stream and cache settings (spec/controlplane.md §4.2). A setting that is
-// accepted but cannot take effect produces a warning.
+// Defaults and checks for stream and cache settings (spec/controlplane.md §4.2). Defaults are
+// decided before a command is proposed, so that the commands of every release replay with the same
+// result. A setting that is accepted but cannot take effect produces a warning.
 
-import type { Cache, Stream } from "../model/records.ts";
+import type { Cache, Consistency, Stream } from "../model/records.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { hasOrWillHave } from "../state/commands/node_commands.ts";
+import { storedNumber } from "../state/commands/setting_commands.ts";
+import { keyOf } from "../state/table.ts";
+import type { ApiContext } from "./api_context.ts";
 
 /** Fields that only a create request sets. */
 const FIXED = ["kind", "shards", "region", "routing", "durable", "cleanup_policy"] as const;
 
+/** The settings that a request may leave to the cluster. */
+export interface Replication {
+  readonly replication_factor?: number | undefined;
+  readonly consistency?: Consistency | undefined;
+}
+
+/** A stream or cache as a create or restore request describes it. */
+export type NewResource = (Pick<Stream, "stream"> | Pick<Cache, "cache">) & Replication & {
+  readonly durable?: boolean;
+};
+
 /**
- * The default consistency: `Quorum` if the resource is durable, has three or more replicas and the
- * cluster has replication enabled; otherwise `Leader`.
+ * Fills in the replication factor and consistency that a create or restore request omits. An
+ * existing stream or cache supplies both, so that its create request can be repeated after the
+ * defaults have changed. Call it after a read barrier.
  */
-export function defaultConsistency(
+export function withDefaults<Given extends NewResource>(
+  { store: { state }, defaultReplicationFactor }: ApiContext,
+  { tenant, namespace }: { readonly tenant: string; readonly namespace: string },
+  given: Given,
+): Given & Pick<Stream, keyof Replication> {
+  const table = "stream" in given ? state.streams : state.caches;
+  const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
+  const isDurable = given.durable !== false;
+  const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
+  const factor = given.replication_factor ?? existing?.replication_factor ??
+    (isDurable ? usual : 1);
+  const consistency = given.consistency ?? existing?.consistency ??
+    defaultConsistency(isDurable, factor);
+  return { ...given, replication_factor: factor, consistency };
+}
+
+/**
+ * Adds the default consistency to a patch that gives a single replica followers, unless the patch
+ * names a consistency. A resource that has followers already keeps its own, which may be a choice.
+ */
+export function withRaisedConsistency(current: Stream | Cache, patch: Replication): Replication {
+  if (current.replication_factor > 1 || patch.consistency !== undefined) return patch;
+  const consistency = defaultConsistency(!isInMemory(current), patch.replication_factor ?? 1);
+  return consistency === "Quorum" ? { ...patch, consistency } : patch;
+}
+
+/**
+ * `Quorum` for everything durable with followers. Whether the cluster replicates yet does not
+ * count: once it does, the followers are added without a request that could change the consistency.
+ */
+function defaultConsistency(isDurable: boolean, replicationFactor: number): Consistency {
+  return isDurable && replicationFactor > 1 ? "Quorum" : "Leader";
+}
+
+/** A warning for each setting of `resource` that has no effect; `asked` is the request. */
+export function settingWarnings(
   state: Metadata,
   resource: Stream | Cache,
-): Stream["consistency"] {
-  const isReplicated = !isInMemory(resource) && replicates(state, resource);
-  return isReplicated && resource.replication_factor >= 3 ? "Quorum" : "Leader";
-}
-
-/** Warns if `patch` gave a resource the replicas for `Quorum`, but left its consistency weaker. */
-export function patchWarnings(state: Metadata, resource: Stream | Cache, patch: object): string[] {
-  const isLeftWeaker = "replication_factor" in patch && !("consistency" in patch) &&
-    resource.consistency === "Leader" && defaultConsistency(state, resource) === "Quorum";
-  if (!isLeftWeaker) return [];
-  return [
-    "its consistency is still leader, so a failover can lose acknowledged writes; " +
-    "to prevent that, update it with --consistency quorum",
-  ];
-}
-
-/** Returns a warning for each setting of `resource` that has no effect. */
-export function settingWarnings(state: Metadata, resource: Stream | Cache): string[] {
+  asked: Replication,
+): string[] {
   const warnings: string[] = [];
   const { consistency, replication_factor: factor } = resource;
+  // With the default factor, a single broker has one replica whether or not it could replicate.
+  const expectsFollowers = factor > 1 &&
+    (asked.replication_factor !== undefined || state.nodes.size > 1);
   if (isInMemory(resource)) {
     if (consistency === "Quorum" || factor > 1) {
       warnings.push(
         "an in-memory stream is not replicated, whatever its settings; create it as durable",
       );
     }
-  } else if (factor > 1 && !replicates(state, resource)) {
+  } else if (expectsFollowers && !replicates(state, resource)) {
     warnings.push(
       `shards have one replica until the fleet feature ${featureOf(resource)} is enabled ` +
         `(felix feature finalize); consistency is ${consistency}`,
@@ -79,6 +117,11 @@ export function fixedFieldsIn(
   const current: Record<string, unknown> = { routing: "modulo", ...resource };
   const fixed = "stream" in resource ? FIXED : ["shards"];
   return fixed.filter((name) => (body[name] ?? current[name]) !== current[name]);
+}
+
+/** The name of a stream or cache. */
+export function nameOf(resource: Pick<Stream, "stream"> | Pick<Cache, "cache">): string {
+  return "stream" in resource ? resource.stream : resource.cache;
 }
 
 function isInMemory(resource: Stream | Cache): boolean {

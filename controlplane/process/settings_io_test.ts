@@ -125,3 +125,7 @@ Deno.test("variables that only upstream Felix uses are reported as having no eff
   const all = [...names, ...SETTINGS.all.map(({ name }) => name)];
   assertEquals(ineffectiveVariables(Object.fromEntries(all.map((name) => [name, "1"]))), names);
 });
+
+Deno.test("streams, caches and Kafka's offsets get three replicas by default", () => {
+  assertEquals(read({}).defaultReplicationFactor, 3);
+});

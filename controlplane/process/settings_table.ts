@@ -75,7 +75,7 @@ export const TABLE = {
     key: "initial_brokers",
     summary: "brokers that must have registered before a cluster's first stream or cache",
   }),
-  defaultReplicationFactor: setting("FELIX_DEFAULT_REPLICATION_FACTOR", COUNT, "1", {
+  defaultReplicationFactor: setting("FELIX_DEFAULT_REPLICATION_FACTOR", COUNT, "3", {
     key: "default_replication_factor",
     summary: "replicas of a durable stream or cache that is created without a number; 1 to 9",
   }),

@@ -3,7 +3,7 @@
 // stopped. The CLI, the metrics and the console all show this list.
 
 import type { NodeHealth } from "../model/node_schemas.ts";
-import type { ShardKey } from "../model/records.ts";
+import type { Cache, ShardKey, Stream } from "../model/records.ts";
 import type { PlacementInput } from "../placement/input.ts";
 import { listReplication, type ReplicationItem } from "../placement/listings.ts";
 import { type Finding, listed, type Observation, SEVERITIES } from "./finding.ts";
@@ -43,6 +43,7 @@ export function findingsOf(
     ...memberFindings(group),
     ...brokerFindings(input, health),
     ...shardFindings(input, shards),
+    ...consistencyFindings(input),
     ...restoreFindings(input),
     ...moveFindings(droppedMoves, input.nowMillis),
     ...compactFindings(health),
@@ -101,10 +102,25 @@ function backupFindings(ageMs: number | undefined): Observation[] {
   }];
 }
 
+function nameOf(owner: Stream | Cache): string {
+  return `${owner.tenant_id}/${owner.namespace}/${"cache" in owner ? owner.cache : owner.stream}`;
+}
+
+function consistencyFindings({ streams, caches }: PlacementInput): Observation[] {
+  const names = [...streams.filter(({ durable }) => durable), ...caches]
+    .filter((owner) => owner.replication_factor > 1 && owner.consistency === "Leader")
+    .map(nameOf);
+  if (names.length === 0) return [];
+  return [{
+    code: "leader_consistency",
+    problem: `with leader consistency, a failover can lose acknowledged writes: ${listed(names)}`,
+    advice: "unless you chose that, run felix stream update NAME --consistency quorum, or the " +
+      "same with cache update; felix stream list and felix cache list show each consistency",
+  }];
+}
+
 function restoreFindings({ streams, caches }: PlacementInput): Observation[] {
-  const names = [...streams, ...caches].filter(({ restoring }) => restoring).map((owner) =>
-    `${owner.tenant_id}/${owner.namespace}/${"cache" in owner ? owner.cache : owner.stream}`
-  );
+  const names = [...streams, ...caches].filter(({ restoring }) => restoring).map(nameOf);
   if (names.length === 0) return [];
   return [{
     code: "restore_unfinished",

@@ -65,7 +65,9 @@ Deno.test("if a moving shard's leader sends no report, the advice is to pause pl
 
 Deno.test("rebalancing is no finding, unless a new leader stays silent", () => {
   const { cluster, codes } = healthy();
-  cluster.streams = [streamOf("orders", { shards: 6, replication_factor: 3 })];
+  cluster.streams = [
+    streamOf("orders", { shards: 6, replication_factor: 3, consistency: "Quorum" }),
+  ];
   cluster.settle();
   cluster.kill("a");
   cluster.settle();
@@ -185,17 +187,56 @@ Deno.test("unresponsive and non-voting Raft members are reported", () => {
   ]);
 });
 
-Deno.test("a durable stream configured with too few replicas causes only a notice", () => {
+Deno.test("a durable stream configured with two replicas causes only a notice", () => {
   assertEquals(healthy(["a", "b"]).codes(), ["few_replicas"]);
   const { cluster, found, codes } = healthy();
   cluster.streams.push(streamOf("ticks", { durable: false }));
   assertEquals(codes(), ["shard_unavailable"]);
   cluster.settle();
   assertEquals(codes(), []);
-  cluster.streams.push(streamOf("audit"));
+  cluster.streams.push(streamOf("audit", { replication_factor: 2, consistency: "Quorum" }));
   cluster.settle();
+  cluster.report("audit");
   assertEquals(found().map(({ severity }) => severity), ["notice"]);
   assertMatch(found()[0]!.problem, /1 shard of t1\/ns\/audit$/);
+});
+
+Deno.test("one replica on three machines is a warning that names the update", () => {
+  const withSingles = (brokers: readonly string[]) => {
+    const { cluster, found } = healthy(brokers);
+    cluster.streams.push(streamOf("audit"));
+    cluster.caches.push(cacheOf("hits"));
+    cluster.settle();
+    return found();
+  };
+  assertEquals(withSingles(["a", "b"]).map(({ code }) => code), ["few_replicas"]);
+  const [finding, ...others] = withSingles(["a", "b", "c"]);
+  assertEquals([finding?.code, finding?.severity, others], ["single_replica", "warning", []]);
+  assertMatch(finding!.problem, /2 shards of t1\/ns\/audit, t1\/ns\/hits$/);
+  assertMatch(finding!.advice, /felix stream update NAME --replication-factor 3/);
+});
+
+Deno.test("one replica in a cluster that does not replicate names the fleet feature", async () => {
+  const { api, manager, viewer } = await placedApi([]);
+  const node = { node_id: "n3", advertise_addr: "10.0.0.3:5001", region: "local" };
+  await api.ask("POST /v1/nodes", manager, node);
+  const key = { tenant_id: "t1", namespace: "ns", stream: "a" };
+  await api.store.write({ op: "patch_stream", key, patch: { replication_factor: 3 } });
+  const items: Finding[] = (await api.ask("GET /v1/fleet/findings", viewer)).body.items;
+  const singles = items.filter(({ code }) => code === "single_replica");
+  assertEquals(singles.map(({ command }) => command), [
+    "felix feature finalize replicated_streams",
+  ]);
+});
+
+Deno.test("replicated streams and caches with Leader consistency are listed in a notice", () => {
+  const { cluster, found } = healthy();
+  const weak = { replication_factor: 3, consistency: "Leader" } as const;
+  cluster.streams.push(streamOf("audit", weak), streamOf("ticks", { ...weak, durable: false }));
+  cluster.caches.push(cacheOf("hits", weak));
+  const finding = found().find(({ code }) => code === "leader_consistency");
+  assertEquals(finding?.severity, "notice");
+  assertMatch(finding!.problem, /: t1\/ns\/audit, t1\/ns\/hits$/);
 });
 
 Deno.test("streams and caches with an unfinished restore are reported", () => {

@@ -11,6 +11,8 @@ import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 /** Maximum number of shards whose remedy is shown. */
 const MAX_REMEDIES = 10;
 const LACKING = "felix placement replication --lacking";
+const RAISE = "run felix stream update NAME --replication-factor 3 --consistency quorum, or the " +
+  "same with cache update; to list them";
 const DURING_MOVES = {
   advice: "shards are moving, and each move causes this briefly; to suspend moves and repairs",
   command: "felix placement pause",
@@ -90,15 +92,32 @@ export function* shardFindings(
       "until then; to list the shards",
     command: LACKING,
   }));
-  const isFragile = (shard: ReplicationItem) =>
-    possible(shard) < MIN_REDUNDANT && (shard.kind === "cache" || !inMemory.has(nameOf(shard)));
-  yield* about(shards.filter(isFragile), (names) => ({
+  const fragile = shards.filter((shard) =>
+    possible(shard) < MIN_REDUNDANT && (shard.kind === "cache" || !inMemory.has(nameOf(shard)))
+  );
+  const isSingle = (shard: ReplicationItem) => machines >= MIN_REDUNDANT && possible(shard) === 1;
+  yield* singleReplicaFindings(fragile.filter(isSingle));
+  yield* about(fragile.filter((shard) => !isSingle(shard)), (names) => ({
     code: "few_replicas",
     problem: `fewer than three replicas, so a stopped machine can stop them: ${names}`,
-    advice: "with three brokers, run felix stream update NAME --replication-factor 3 " +
-      "--consistency quorum, or the same with cache update; to list them",
+    advice: `with three brokers, ${RAISE}`,
     command: "felix placement replication",
   }));
+}
+
+/** Findings about durable shards that have one replica, although there are machines for three. */
+function* singleReplicaFindings(shards: readonly ReplicationItem[]): Generator<Observation> {
+  for (const [feature, same] of Map.groupBy(shards, ({ awaits_feature }) => awaits_feature)) {
+    yield {
+      code: "single_replica",
+      problem: `only one replica, so a lost disk loses their data: ${named(same)}`,
+      ...feature === undefined ? { advice: RAISE, command: "felix placement replication" } : {
+        advice: "give every broker an internal certificate and a data directory, then enable " +
+          "replication",
+        command: `felix feature finalize ${feature}`,
+      },
+    };
+  }
 }
 
 function* replicaFindings(

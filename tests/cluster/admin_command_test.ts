@@ -29,11 +29,11 @@ async function catalog(felix: Felix): Promise<void> {
   const changed = JSON.parse(await done(felix, "stream update orders --max-size-bytes 9 --json"));
   assertEquals([changed.retention.max_size_bytes, typeof changed.incarnation], [9, "number"]);
   assertEquals([changed.durable, changed.retention.max_age_seconds], [true, 60]);
-  assertMatch(await done(felix, "stream list"), /\norders +stream +2 +1 +leader +yes\n$/);
+  assertMatch(await done(felix, "stream list"), /\norders +stream +2 +3 +quorum +yes\n$/);
   await fails(felix, 4, "stream create orders --shards 3");
   assertStringIncludes(await fails(felix, 2, "stream update orders --delivery x"), "atLeastOnce");
-  await done(felix, "cache create sessions --consistency quorum");
-  assertMatch(await done(felix, "cache show sessions"), /\nconsistency +quorum\n/);
+  await done(felix, "cache create sessions --consistency leader");
+  assertMatch(await done(felix, "cache show sessions"), /\nconsistency +leader\n/);
   assertEquals(
     await done(felix, "cache delete sessions --yes --json"),
     '{"cache":"sessions","done":"deleted"}\n',

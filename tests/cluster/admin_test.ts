@@ -33,8 +33,8 @@ async function catalog(admin: AdminClient): Promise<void> {
     tenant: "t1",
     namespace: "default",
     kind: "stream",
-    replicationFactor: 1,
-    consistency: "leader",
+    replicationFactor: 3,
+    consistency: "quorum",
     delivery: "atLeastOnce",
     durable: true,
     keyMapping: "modulo",
@@ -43,12 +43,12 @@ async function catalog(admin: AdminClient): Promise<void> {
   });
   assertEquals(typeof stream.incarnation, "bigint");
   assertEquals(await admin.streams.create(spec), stream);
-  const patch = { consistency: "quorum", retention: { maxSizeBytes: 1000 } } as const;
+  const patch = { consistency: "leader", retention: { maxSizeBytes: 1000 } } as const;
   const changed = await admin.streams.update("orders", patch);
-  assertEquals(changed.consistency, "quorum");
+  assertEquals(changed.consistency, "leader");
   assertEquals(changed.retention, { maxAgeSeconds: 60, maxSizeBytes: 1000 });
-  const copied = await admin.streams.update("orders", { replicationFactor: 3 });
-  assertEquals(copied, { ...changed, replicationFactor: 3 });
+  const copied = await admin.streams.update("orders", { replicationFactor: 5 });
+  assertEquals(copied, { ...changed, replicationFactor: 5 });
   assertEquals(await refusal(() => admin.streams.create(spec)), "conflict");
   assertEquals(await admin.streams.ensure({ ...spec, replicationFactor: 1 }), copied);
   assertEquals(await refusal(() => admin.streams.ensure({ ...spec, shards: 5 })), "conflict");
@@ -57,7 +57,7 @@ async function catalog(admin: AdminClient): Promise<void> {
   assertEquals(await refusal(() => admin.streams.get("orders")), "not_found");
 
   const cache = await admin.caches.ensure({ name: "sessions", shards: 2 });
-  assertEquals([cache.displayName, cache.shards, cache.consistency], ["sessions", 2, "leader"]);
+  assertEquals([cache.displayName, cache.shards, cache.consistency], ["sessions", 2, "quorum"]);
   const { displayName } = await admin.caches.update("sessions", { displayName: "Who is there" });
   assertEquals((await admin.caches.get("sessions")).displayName, displayName);
   const { replicationFactor } = await admin.caches.update("sessions", { replicationFactor: 2 });
@@ -111,7 +111,7 @@ async function cluster(admin: AdminClient, plane: LocalControlPlane): Promise<vo
   assertEquals(await refusal(() => admin.nodes.delete("broker-2")), "conflict");
 
   const { nextSeq } = await admin.shards.snapshot();
-  await admin.streams.create({ name: "moving" });
+  await admin.streams.create({ name: "moving", replicationFactor: 1 });
   let leader = "";
   for await (const change of admin.shards.watch(nextSeq)) {
     assertEquals([change.op, change.key.name], ["assigned", "moving"]);

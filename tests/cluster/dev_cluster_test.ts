@@ -2,6 +2,7 @@
 // file works, a killed broker fails over as docs/getting-started.md describes and rejoins, and no
 // process is left after it stops.
 
+import { AdminClient } from "@felix/client/admin";
 import { assertEquals, assertExists, assertMatch } from "@std/assert";
 import { connectToCluster, startDevCluster } from "../support/clusters/dev_cluster.ts";
 import type { ClusterFile } from "../support/clusters/dev_cluster.ts";
@@ -109,4 +110,10 @@ Deno.test("a development cluster started with --memory omits the stream `ledger`
   assertEquals(dev.streams, ["events", "wide"]);
   await using client = await connectToCluster(dev);
   await poll(() => client.stream("events").publish("x"), { what: "a publish" });
+  const token = (await Deno.readTextFile(dev.operatorTokenFile)).trim();
+  const warnings: string[] = [];
+  const onWarning = (text: string) => void warnings.push(text);
+  using admin = new AdminClient({ url: dev.controlplanes, token, onWarning });
+  const { replicationFactor } = await admin.caches.create({ name: "pages" });
+  assertEquals([replicationFactor, warnings], [1, []], "its brokers cannot replicate");
 });

@@ -138,7 +138,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
     await putBack(2, "broker");
     machines.start(2);
     await poll(() => /in sync and votes again/.test(machines.log(2)), LONG_WAIT);
-    await machines.status();
+    await machines.statusWithSingleReplica();
 
     // Look up the shard's broker again: balancing may have moved it since placement was resumed.
     const shards = await machines.felix("shard list");
@@ -153,7 +153,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
     machines.start(holder);
     await shows(machines, "stream read single", /^record 1\n$/);
     await poll(() => /log_set_aside/.test(machines.log(holder)), LONG_WAIT);
-    await machines.status();
+    await machines.statusWithSingleReplica();
     await shell.type(`rm -r ${dataOf(holder)}/broker/set-aside/*_orders_*`);
   });
   await machines.expectRecords(records);

@@ -47,14 +47,14 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
     assertMatch(warned(), /exists with durable false/);
   });
 
-  await test.step("three replicas default to quorum once replication is enabled", async () => {
+  await test.step("two or more replicas default to quorum", async () => {
     const created = (name: string, more = {}) =>
       Promise.all(
         [admin.streams, admin.caches].map(async (resources) =>
           (await resources.create({ name, replicationFactor: 3, ...more })).consistency
         ),
       );
-    assertEquals(await created("early"), ["leader", "leader"]);
+    assertEquals(await created("early"), ["quorum", "quorum"]);
     const features = ["replicated_streams", "replicated_caches", "jump_hash_routing"];
     await plane.send(plane.api, "POST", "/v1/nodes", {
       node_id: "b",
@@ -63,9 +63,9 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
       features,
     });
     assertEquals(await created("late"), ["quorum", "quorum"]);
-    assertEquals(await created("early"), ["leader", "leader"]);
-    assertEquals(await created("pair", { replicationFactor: 2 }), ["leader", "leader"]);
+    assertEquals(await created("pair", { replicationFactor: 2 }), ["quorum", "quorum"]);
     assertEquals(await created("explicit", { consistency: "leader" }), ["leader", "leader"]);
+    assertEquals(await created("explicit"), ["leader", "leader"]);
   });
 
   await test.step("a stream is created with the requested key-to-shard mapping", async () => {

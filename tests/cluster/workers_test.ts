@@ -48,7 +48,7 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
     assertEquals(await machines.ended(3), 2);
     assertMatch(machines.log(3), new RegExp(`port ${port + 11} .* is in use: a worker needs it`));
     machines.start(3);
-    await machines.status();
+    await machines.statusWithSingleReplica();
   }
 
   const records: string[] = [];
@@ -56,7 +56,7 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
     for (const id of [1, 2]) {
       await restart(id, 2);
       await poll(() => machines.log(id).includes("worker-2 serves clients"), LONG_WAIT);
-      await machines.status();
+      await machines.statusWithSingleReplica();
     }
     await poll(async () => {
       const [wide, solo] = [await shardsOf("wide"), await shardsOf("solo")];
@@ -67,7 +67,10 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
       }
       return solo.length === SOLO_SHARDS;
     }, LONG_WAIT);
-    assertMatch(await machines.status(), /node-1 live, 2 workers[^]*node-3 live +\d/);
+    assertMatch(
+      await machines.statusWithSingleReplica(),
+      /node-1 live, 2 workers[^]*node-3 live +\d/,
+    );
     const worker = "node-1.worker-2";
     for (const name of ["solo", "orders"]) await moveTo(name, worker);
 
@@ -83,7 +86,7 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
     assertEquals(await nodes(), ["node-1", "node-2", "node-2.worker-2", "node-3"]);
     const data = [...Deno.readDirSync(`${machines.folder}/machines/1/prod/node-1/data`)];
     assertMatch(`${data.map(({ name }) => name).sort()}`, /^broker,metadata,retired-broker-2-\d+$/);
-    await machines.status();
+    await machines.statusWithSingleReplica();
 
     await machines.felix("cluster remove node-2 --yes");
     assertEquals(await nodes(), ["node-1", "node-3"]);

@@ -1,6 +1,7 @@
 // Catalog reloads under load: subscribers of a removed stream get their queued events and the
 // reason, publishes get `not_found`, and other traffic continues. Retention changes apply in place.
 
+import { AdminClient } from "@felix/client/admin";
 import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
@@ -110,4 +111,28 @@ Deno.test("clients of any worker learn why another shard count is not served", a
   await broker.restart();
   await using felix = await connectTo(broker);
   assertEquals(await felix.cache("extra").getText("key"), "value");
+});
+
+Deno.test("a listed stream is durable if the broker has a data directory", async () => {
+  await using folder = await temporaryFolder();
+  const file = `${folder.path}/catalog.yaml`;
+  const list = (...entries: string[]) =>
+    Deno.writeTextFile(file, CATALOG + entries.map((entry) => `          - ${entry}\n`).join(""));
+  const first = ["{ name: plain }", "{ name: memory, durable: false }"];
+  for (const durable of [true, false]) {
+    await list(...first);
+    await using broker = await DevBroker.start({ catalog: file, launcher: true, durable });
+    await list(...first, "{ name: added }");
+    await broker.reloadCatalog();
+    await using client = await connectTo(broker);
+    const dev = JSON.parse(await Deno.readTextFile(`${broker.state}/dev.json`));
+    const token = (await Deno.readTextFile(dev.operatorTokenFile)).trim();
+    const admin = new AdminClient({ url: dev.controlplanes, token });
+    const expected = { plain: durable, added: durable, memory: false };
+    for (const [name, isDurable] of Object.entries(expected)) {
+      const { offset } = await client.stream(name).publish("x");
+      assertEquals(offset === 0n, isDurable, `only a durable stream has offsets: ${name}`);
+      assertEquals((await admin.streams.get(name)).durable, isDurable, name);
+    }
+  }
 });

@@ -72,11 +72,9 @@ function serve(
       switch (order.type) {
         case "addresses":
           return map.setAddresses(order.addresses);
-        case "reload": {
-          const { catalogFile } = parts.settings;
-          reloading = reloading.then(() => reloadCatalog(catalogFile, parts.catalog, log));
+        case "reload":
+          reloading = reloading.then(() => reloadCatalog(parts.settings, parts.catalog, log));
           return;
-        }
         case "certificate":
           return renewCertificate(order.tls);
         case "scrape":

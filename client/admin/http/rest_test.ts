@@ -139,6 +139,18 @@ Deno.test("a write is sent once, to a member that has just responded", async () 
   assertEquals([error.outcomeUnknown, error.retryable], [true, false]);
 });
 
+Deno.test("a create request leaves a missing consistency to the control plane", async () => {
+  for (const kind of ["streams", "caches"] as const) {
+    const queryOf = async (settings: object) => {
+      const { client, sent } = clientWith([READY, [201, {}]]);
+      await client[kind].create({ name: "orders", replicationFactor: 2, ...settings });
+      return sent.at(-1)!.line.split("?")[1];
+    };
+    assertEquals(await queryOf({}), "consistency=auto");
+    assertEquals(await queryOf({ consistency: "leader" }), undefined);
+  }
+});
+
 Deno.test("`ensure` accepts an existing stream unless an immutable setting differs", async () => {
   const conflict: Answer = [409, { code: "conflict", message: "other settings" }];
   const found: Answer = [200, { stream: "orders", shards: 4, consistency: "Quorum" }];

@@ -11,7 +11,7 @@ export const SPREAD: FlagTable = {
   shards: { takes: "N", summary: "how many shards; default 1" },
   "replication-factor": {
     takes: "N",
-    summary: "replicas of each shard, including the leader; default 1, or 3 with felix server",
+    summary: "replicas of each shard, including the leader; default 3, or the cluster's setting",
   },
 };
 
@@ -26,7 +26,7 @@ export const REPLICATION_FLAGS: FlagTable = {
 export const CONSISTENCY: FlagTable = {
   consistency: {
     takes: "WORD",
-    summary: "leader or quorum; created with 3 or more replicas: default quorum",
+    summary: "leader or quorum; default quorum with 2 or more replicas, also when raised from 1",
   },
 };
 

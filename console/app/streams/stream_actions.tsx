@@ -1,11 +1,10 @@
 // Stream actions: create, edit, delete and publish.
 
-import type { Consistency, StreamInfo } from "@felix/client/admin";
+import type { StreamInfo } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action, flag } from "../ui/action.tsx";
-
-const CONSISTENCIES = ["leader", "quorum"];
+import { CONSISTENCIES, initialConsistency, namedConsistency } from "./consistency.ts";
 
 /** The dialog that creates a stream; it asks for the name and the settings fixed at creation. */
 export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
@@ -25,11 +24,7 @@ export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
           isOptional: true,
           hint: "Empty: the cluster's default.",
         },
-        consistency: {
-          label: "Consistency",
-          kind: ["default", ...CONSISTENCIES],
-          initial: "default",
-        },
+        consistency: { label: "Consistency", kind: CONSISTENCIES, initial: "default" },
       }}
       command={({ name, shards, replicas, consistency }) =>
         command(
@@ -42,7 +37,7 @@ export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
           name,
           shards: Number(shards),
           ...replicas && { replicationFactor: Number(replicas) },
-          ...consistency !== "default" && { consistency: consistency as Consistency },
+          ...namedConsistency(consistency),
         });
         return `Created ${name}`;
       }}
@@ -56,7 +51,7 @@ export function EditStream(
   { stream, onDone }: { stream: StreamInfo; onDone: () => void },
 ): JSX.Element {
   const { admin, command } = useScope();
-  const { name, retention, replicationFactor, consistency } = stream;
+  const { name, retention, replicationFactor } = stream;
   const bound = {
     kind: "count",
     isOptional: true,
@@ -72,7 +67,12 @@ export function EditStream(
         age: { ...bound, label: "Maximum age in seconds", initial: retention.maxAgeSeconds },
         size: { ...bound, label: "Maximum size in bytes", initial: retention.maxSizeBytes },
         replicas: { label: "Replicas", kind: "count", initial: replicationFactor },
-        consistency: { label: "Consistency", kind: CONSISTENCIES, initial: consistency },
+        consistency: {
+          label: "Consistency",
+          kind: CONSISTENCIES,
+          initial: initialConsistency(stream),
+          hint: "Default: quorum if a single replica is raised, otherwise unchanged.",
+        },
       }}
       command={({ age, size, replicas, consistency }) =>
         command(
@@ -80,13 +80,13 @@ export function EditStream(
           ...flag("max-age-seconds", age || (retention.maxAgeSeconds ? "0" : "")),
           ...flag("max-size-bytes", size || (retention.maxSizeBytes ? "0" : "")),
           ...flag("replication-factor", replicas),
-          ...flag("consistency", consistency),
+          ...flag("consistency", consistency.replace("default", "")),
         )}
       run={async ({ age, size, replicas, consistency }) => {
         await admin.streams.update(name, {
           retention: { maxAgeSeconds: Number(age) || null, maxSizeBytes: Number(size) || null },
           replicationFactor: Number(replicas),
-          consistency: consistency as Consistency,
+          ...namedConsistency(consistency),
         });
         return `Updated ${name}`;
       }}

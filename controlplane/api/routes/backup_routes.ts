@@ -18,8 +18,8 @@ import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, IssuerBody, PolicyBody, Text } from "../auth_schemas.ts";
 import { ApiError } from "../errors.ts";
 import { overCluster } from "../guards.ts";
-import { awaitInitialBrokers, withFactor } from "./resource_routes.ts";
-import { defaultConsistency } from "../resource_settings.ts";
+import { awaitInitialBrokers } from "./resource_routes.ts";
+import { withDefaults } from "../resource_settings.ts";
 import { json, routesOf } from "../route.ts";
 import type { Read } from "../route.ts";
 
@@ -204,7 +204,7 @@ function restoredResource(
   given: Read<typeof Resource>,
   backup: string,
 ): Stream | Cache {
-  const { restoring: _, ...settings } = withFactor(
+  const { restoring: _, ...settings } = withDefaults(
     context,
     { tenant: given.tenant_id, namespace: given.namespace },
     given as Stream | Cache,
@@ -214,10 +214,9 @@ function restoredResource(
   if ("stream" in resource && resource.routing === "modulo") {
     delete (resource as { routing?: string }).routing;
   }
-  const usual = defaultConsistency(context.store.state, resource);
   return {
     ...resource,
-    consistency: isHiddenNamespace(given.namespace) ? "Quorum" : given.consistency ?? usual,
+    consistency: isHiddenNamespace(given.namespace) ? "Quorum" : resource.consistency,
     incarnation: randomIncarnation(),
     restored_from: backup,
     ...(!("stream" in resource) || resource.durable) && { restoring: true },

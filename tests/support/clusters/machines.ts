@@ -139,6 +139,11 @@ export class Machines implements AsyncDisposable {
     }, { what: "the status", everyMs: 500, deadlineMs: DEADLINE_MS });
   }
 
+  /** Waits until the only problem is that a stream has one replica; resolves to the output. */
+  statusWithSingleReplica(): Promise<string> {
+    return this.status(/^(?:(?!\* ).*\n)*\* .*\[single_replica\]\n(?![^]*\n\* )/);
+  }
+
   /** Waits until the first records of `orders` are `expected`. */
   async expectRecords(expected: readonly string[]): Promise<void> {
     const read = `sub orders --from earliest --count ${expected.length}`;
