@@ -35,6 +35,9 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
   const current = fleet.broker(id)?.storeId;
   if (store !== undefined && current !== undefined && current !== store) return true;
   const { reason, since_millis } = shard.report!.halted[id]!;
+  // A replica that lacks only its oldest records still stores new ones, and each report of that
+  // progress renews `since_millis`.
+  if (reason === "diverged" && Object.hasOwn(shard.report!.offsets, id)) return true;
   const waitMs = reason === "diverged" ? Math.min(DAMAGED_MS, restoreAfterMs) : restoreAfterMs;
   return input.nowMillis - since_millis >= waitMs;
 }

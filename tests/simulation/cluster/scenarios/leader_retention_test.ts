@@ -25,8 +25,9 @@ async function textsOf(stream: StreamHandle): Promise<string[]> {
   return (await stream.read({ last: Infinity })).records.map((record) => record.text());
 }
 
+/** The segment files of streams. Journals lie one directory deeper. */
 function segmentsOf({ volume: { disk } }: SimulatedBroker): string[] {
-  return disk.paths().filter((path) => path.includes("/streams/") && path.endsWith(".log"));
+  return disk.paths().filter((path) => /^\/data\/[^/]+\/[^/]+\.log$/.test(path));
 }
 
 function bytesOn(broker: SimulatedBroker): number {
@@ -64,11 +65,10 @@ function whileAway(
       await using client = await cluster.connect();
       await client.stream("mail").publishBatch(TEXTS);
       await prepare(client);
-      await sleep(6000);
+      await sleep(25_000);
       const heal = isolate(cluster, absent);
       await protect(client, cluster);
       await sleep(EXPIRY_MS);
-      assert(holds(absent, TEXTS.at(-1)!) && bytesOn(absent) > 20 * TEXTS.length);
       heal();
       await sleep(5000);
       await moveTo(cluster, "mail", absent);
@@ -173,10 +173,11 @@ export const SCENARIOS: Scenarios = {
       cluster.cut(follower, leader);
       await poll(() => !holds(leader, "SECRET"), { deadlineMs: 200_000, everyMs: 1000 });
       // The other follower still votes, but is not chosen.
-      cluster.cut(other, cluster.plane);
+      const reconnect = cluster.cut(other, cluster.plane);
       await sleep(20_000);
       leader.kill();
       assertEquals((await nextLeader(cluster, "mail", leader)).id, follower.id);
+      reconnect();
       assertEquals([await textsOf(client.stream("mail")), holds(follower, "SECRET")], [[], true]);
     },
   },

@@ -7,13 +7,14 @@ import { CALL_MS } from "../../../cluster/campaign/ground.ts";
 import { sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import { RETAINED, RETAINED_SECONDS, type SimulatedCluster } from "../cluster.ts";
+import { DATA_DIRECTORY } from "../volume.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 /** Longer than a run, and shorter than the hour by which a clock steps back. */
 const RAISED_SECONDS = 1800;
 const STEP_MS = 1000;
-const BASE_MARKER = new RegExp(`/streams/[^/]*${RETAINED}[^/]*/base\\.(\\d+)$`);
+const BASE_MARKER = new RegExp(`^${DATA_DIRECTORY}/[^/]*${RETAINED}[^/]*/base\\.(\\d+)$`);
 
 /** A way to keep records. `begin` resolves to whether the leader is known to apply it. */
 interface Protection {
@@ -99,13 +100,11 @@ export class RetainedRecords {
   async #raiseLimit(): Promise<boolean> {
     const seconds = RAISED_SECONDS + this.#raises++;
     await this.#cluster.setRetention(RETAINED, { max_age_seconds: seconds });
-    const limit = new RegExp(
-      `"(max_age_seconds|maxAgeSeconds)":${seconds}\\b|"maxAgeMicros":${seconds}000000\\b`,
-    );
+    const limit = `"max_age_seconds":${seconds},`;
     for (let tries = 0; tries < 10; tries++) {
       const { disk } = (await this.#cluster.leaderOf(RETAINED)).volume;
       const cached = disk.paths().filter((path) => path.endsWith(".json"));
-      if (cached.some((path) => limit.test(new TextDecoder().decode(disk.bytes(path))))) {
+      if (cached.some((path) => new TextDecoder().decode(disk.bytes(path)).includes(limit))) {
         return true;
       }
       await sleep(200);
