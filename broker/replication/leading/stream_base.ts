@@ -1,4 +1,4 @@
-// The leader's side of a stream's retention (spec/replication.md §8.6). Rules: only a confirmed
+// The leader's side of a stream's retention (spec/replication.md §8.6). Rules (P9): only a confirmed
 // leader raises the base; it deletes records only once a majority has that base; a follower that
 // lacks records above it does not count as a full replica until it has been copied again.
 

@@ -104,6 +104,20 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1323,
   },
   {
+    name: "a replica applies its own retention",
+    file: "replica.ts",
+    from: "logs.main.log.isReplica = this.#hasPeers;",
+    to: "logs.main.log.isReplica = false;",
+    profile: "everything",
+  },
+  {
+    name: "a leader deletes records before a majority has its base",
+    file: "leading/stream_base.ts",
+    from: "if (this.#leader.set.isQuorum && !this.#isMajority(hasBase)) return;",
+    to: "",
+    profile: null,
+  },
+  {
     name: "a leader confirms its leadership without a majority",
     file: "leading/leader.ts",
     from: "promises: majorityOf(voters.length + 1), logs: 0",
