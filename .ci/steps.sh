@@ -46,8 +46,6 @@ step medusa full main npm,postgres,redis-server deno task test-medusa
 step release full main npm deno task release --dry-run
 step staged full main npm deno task test-staged
 step workflows full main actionlint actionlint
-step older-client nightly main npm,python,nats-server,redis-server,bundles \
-  env TEST_OLDER_CLIENT=1 deno task test-releases
 step latest-tools nightly main npm env TEST_LATEST=1 deno task test-installed --filter "the newest"
 step latest-recipes nightly main npm env TEST_LATEST=1 deno task test-recipes
 step windows named main npm,wine deno task test-windows

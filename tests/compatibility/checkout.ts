@@ -9,6 +9,11 @@ export class ReleaseMissing extends Error {
   readonly code = "release_missing";
 }
 
+/** The commit of the last release. */
+export function lastRelease(): string {
+  return Deno.readTextFileSync(new URL("released/releases.txt", import.meta.url)).trim();
+}
+
 /** Writes the files of `commit` to `folder`, and fetches its packages. @throws {ReleaseMissing} */
 export async function checkOut(commit: string, folder: string): Promise<void> {
   const root = REPOSITORY_ROOT.pathname;

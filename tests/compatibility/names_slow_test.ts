@@ -1,4 +1,4 @@
-// Settings, commands, flags and metrics of each release: `released/*/names.txt` has one name per
+// Settings, commands, flags and metrics of the last release: `released/*/names.txt` has one name per
 // line, followed by its keys, flags or type.
 
 import { assertEquals } from "@std/assert";

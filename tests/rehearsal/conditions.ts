@@ -17,8 +17,10 @@ export interface Condition {
   readonly runtime: Runtime;
   /** Set if the client connects through the relay. */
   readonly roundTripMs?: number;
-  /** Whether the server is in a container, with data that the oldest build has written there. */
+  /** Whether the server is in a container, with data that the release has written there. */
   readonly isUpgrade?: true;
+  /** The lease of the programs' locks, if no holder can renew one for a while. */
+  readonly lockLeaseMs?: number;
   /** Runs the round that is counted. Resolves to its round trips in sequence, if they are known. */
   run(parts: Parts): Promise<number | void>;
 }
@@ -59,6 +61,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
   },
   "restart": {
     runtime: "deno",
+    lockLeaseMs: 60_000,
     async run({ application, server, build }) {
       await application.ask("runUntilWork");
       await server.stop();

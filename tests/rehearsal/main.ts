@@ -1,9 +1,10 @@
-// `deno task rehearse`: runs ordinary programs on the working tree and on the last two releases,
+// `deno task rehearse`: runs ordinary programs on the working tree and on the last release,
 // each with its own client and server, and prints one table. README.md explains it.
 
 import { relative } from "@std/path";
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { lastRelease } from "../compatibility/checkout.ts";
 import { cannotMount } from "../support/container.ts";
 import { run } from "../support/install.ts";
 import { skippedWithoutRoot } from "../support/mounts.ts";
@@ -53,10 +54,6 @@ function isChosen({ name }: Row): boolean {
   return flags.full || (flags.rest ? !isQuick : isQuick);
 }
 
-function canRun({ version }: Build, { since = "" }: Row): boolean {
-  return version.localeCompare(since, "en", { numeric: true }) >= 0;
-}
-
 function printLine(name: string, cells: readonly string[], verdict = ""): void {
   print(`${name.padEnd(52)}${cells.map((cell) => ` ${cell.padStart(14)}`).join("")}  ${verdict}`);
 }
@@ -97,9 +94,7 @@ async function rehearse(builds: readonly Build[], condition: Condition, rows: re
     const started = await all(
       chosen.map((build, at) => stages[at] ??= setUp(stack, build, condition, history)),
     );
-    return await all(
-      started.map((parts) => canRun(parts.build, row) ? count(parts, condition, row.program) : {}),
-    );
+    return await all(started.map((parts) => count(parts, condition, row.program)));
   };
   const attempt = async (row: Row, isFirst: boolean): Promise<Try> => {
     const earlier = stored.get(row.name);
@@ -121,8 +116,7 @@ if (flags.record && file === null) {
   print("--record cannot be combined with --full, --filter or --against.");
   Deno.exit(2);
 }
-const list = new URL("../compatibility/released/releases.txt", import.meta.url);
-const releases = (await Deno.readTextFile(list)).trim().split("\n").slice(-2).reverse();
+const releases = [lastRelease()];
 await using folder = await temporaryFolder("felix-rehearsal-");
 const commits = [flags.tested, ...flags.against ?? releases];
 const builds = await all(commits.map((commit) => prepareBuild(commit, folder.path)));
@@ -138,9 +132,7 @@ const versions = builds.map(({ version }) => version).join("/");
 printLine(`Each cell is ${versions}`, Object.values(MEASURES).map(({ title }) => title));
 const results: boolean[] = [];
 for (const [name, condition] of Object.entries(CONDITIONS)) {
-  const rows = chosenRows.filter((row) => row.condition === name)
-    // An upgraded server is not finalized, so it has only the features of the oldest build.
-    .filter((row) => !condition.isUpgrade || canRun(builds.at(-1)!, row));
+  const rows = chosenRows.filter((row) => row.condition === name);
   if (rows.length === 0) continue;
   if (condition.isUpgrade && skippedWithoutRoot(cannotMount, name)) continue;
   results.push(...await rehearse(builds, condition, rows));

@@ -9,17 +9,11 @@ export interface Row {
   readonly name: string;
   readonly condition: string;
   readonly program: string;
-  readonly since: string | undefined;
 }
 
 export const ROWS: readonly Row[] = Object.keys(CONDITIONS).flatMap((condition) =>
-  Object.entries({ ...PROGRAMS, ...condition === "distance" && BURSTS })
-    .map(([program, { since }]) => ({
-      name: `${condition}: ${program}`,
-      condition,
-      program,
-      since,
-    }))
+  Object.keys({ ...PROGRAMS, ...condition === "distance" && BURSTS })
+    .map((program) => ({ name: `${condition}: ${program}`, condition, program }))
 );
 
 /** The rows of a run without `--full`. */

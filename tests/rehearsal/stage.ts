@@ -32,7 +32,7 @@ async function writeHistory(server: Server, { build, programs }: History): Promi
   await server.start(build);
   await using application = new Application(build, "node", server.credentials);
   for (const program of programs) {
-    await application.ask("open", program, null);
+    await application.ask("open", program, null, null);
     if (program === programs.at(-1)) await application.ask("fill");
     await application.ask("close");
   }
@@ -42,7 +42,8 @@ async function writeHistory(server: Server, { build, programs }: History): Promi
 export async function count(parts: Parts, condition: Condition, program: string): Promise<Counts> {
   const { server, relay, application } = parts;
   const isRelayed = condition.roundTripMs !== undefined;
-  await application.ask("open", program, isRelayed ? `127.0.0.1:${relay.port}` : null);
+  const address = isRelayed ? `127.0.0.1:${relay.port}` : null;
+  await application.ask("open", program, address, condition.lockLeaseMs ?? null);
   const sentBytes = relay.counts().bytes;
   const storedBytes = await server.storedBytes();
   for (const pid of [application.pid, ...server.pids]) resetPeak(pid);

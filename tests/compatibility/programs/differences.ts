@@ -1,9 +1,8 @@
-// The tests of a release that fail on today's code. Rule: a test belongs here only if it expects a
+// The last release's tests that fail on today's code. Rule: a test belongs here only if it expects a
 // wrong result, the refusal of what now works, or an internal detail on which no program relies.
 
 /** A test of a release that today's code is right to fail. */
 export interface Difference {
-  readonly release: string;
   /** Default: `conformance`. */
   readonly suite?: "interop";
   /** The end of the test's name. */
@@ -13,8 +12,4 @@ export interface Difference {
   readonly why: string;
 }
 
-export const DIFFERENCES: readonly Difference[] = ["c7887dd", "3568371"].map((release) => ({
-  release,
-  test: "every request is served to exactly the tokens that the guide names",
-  why: "It lists today's requests, and has no row for the new `deno.job_add_waiting`.",
-}));
+export const DIFFERENCES: readonly Difference[] = [];

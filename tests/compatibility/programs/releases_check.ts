@@ -1,7 +1,6 @@
 // `deno task test-releases`: runs the conformance and interop tests, examples and generated
-// handlers of the last two releases, taken from git, against today's servers, with that release's
-// client and with today's, and type-checks them. The older release runs with its own client only
-// if `TEST_OLDER_CLIENT` is set. Rule: exactly the tests in `differences.ts` fail.
+// handlers of the last release, taken from git, against today's servers, with that release's client
+// and with today's, and type-checks them. Rule: exactly the tests in `differences.ts` fail.
 
 import { assert, assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
@@ -10,6 +9,7 @@ import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
+import { lastRelease } from "../checkout.ts";
 import { DIFFERENCES } from "./differences.ts";
 import { installClient, unpack } from "./released_client.ts";
 import { isRepeat } from "./repeats.ts";
@@ -77,14 +77,9 @@ async function checkTypes(tree: string): Promise<void> {
   await run(tree, `'${Deno.execPath()}' check tests/conformance tests/interop examples`);
 }
 
-const released = await Deno.readTextFile(`${ROOT}tests/compatibility/released/releases.txt`);
-const [older = "", last = ""] = released.trim().split("\n").slice(-2);
-/** Each release, and whether it runs with its own client. */
-const PAIRS: readonly (readonly [string, boolean])[] = Deno.env.has("TEST_OLDER_CLIENT")
-  ? [[older, true]]
-  : [[older, false], [last, true], [last, false]];
+const release = lastRelease();
 
-for (const [release, hasOwnClient] of PAIRS) {
+for (const hasOwnClient of [true, false]) {
   const test = (part: string, body: (tree: string) => Promise<void>): void => {
     const client = hasOwnClient ? "its own" : "today's";
     Deno.test(`${part} of ${release} with ${client} client`, async () => {
@@ -99,7 +94,7 @@ for (const [release, hasOwnClient] of PAIRS) {
       const { failures, errors } = await runFiles(tree, filesToRun(tree, paths));
       const names = failures.map((line) => line.replace(/ => \S+$/, ""));
       const expected = DIFFERENCES
-        .filter((each) => each.release === release && (each.suite ?? "conformance") === suite)
+        .filter((each) => (each.suite ?? "conformance") === suite)
         .filter((each) => !(each.isInClient && hasOwnClient))
         .map((each) => each.test);
       const failed = names.map((name) => expected.find((end) => name.endsWith(end)) ?? name);

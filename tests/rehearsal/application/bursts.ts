@@ -41,11 +41,9 @@ const CALLS: Record<string, (target: ReturnType<typeof targetOf>) => Promise<unk
   "job info": ({ queue, key }) => queue.job(key).info(),
   "counts": ({ queue }) => queue.counts(),
 };
-const SINCE: Readonly<Record<string, string>> = { touch: "0.7.0", clear: "0.7.0" };
 
 function burst(one: string, other: string, isSpread: boolean): Program {
   return {
-    since: SINCE[one] ?? SINCE[other],
     start: ({ client, calls }) => (id) =>
       calls(BURST_CALLS, (n) => {
         const call = CALLS[n % 2 === 0 ? one : other]!;

@@ -41,12 +41,13 @@ export class Commands {
   }
 
   /** Connects, through `relay` if there is one, and runs a round that is not counted. */
-  async open(name: string, relay: string | null): Promise<void> {
+  async open(name: string, relay: string | null, lockLeaseMs: number | null): Promise<void> {
     const route = relay !== null && { addresses: relay, mapAddress: () => relay };
     const client = this.#client = await connect({ credentials: this.#credentials, ...route });
     this.#standby = this.#disturbance = undefined;
     this.#round = await (PROGRAMS[name] ?? BURSTS[name]!).start({
       client,
+      lockLeaseMs,
       calls: (count, call) => this.#calls(count, call),
       work: (id) => this.#work(id),
       standby: (start) => this.#standby = start,

@@ -79,10 +79,10 @@ async function reports({ client, calls, work }: Scene): Promise<Round> {
   };
 }
 
-function locks({ client, calls, work }: Scene): Round {
+function locks({ client, calls, work, lockLeaseMs }: Scene): Round {
   const cache = client.cache("locks", CREATE);
-  return (id) =>
-    calls(10, (n) => cache.withLock(`${id}/${n % 5}`, () => work(n), { leaseMs: LEASE_MS }));
+  const leaseMs = lockLeaseMs ?? LEASE_MS;
+  return (id) => calls(10, (n) => cache.withLock(`${id}/${n % 5}`, () => work(n), { leaseMs }));
 }
 
 function jobs({ client, calls, work, standby }: Scene): Round {
@@ -164,7 +164,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "jobs": { start: jobs },
   "workflow": { start: workflow },
   "view": { start: (scene) => view(scene, false) },
-  "ordered view": { start: (scene) => view(scene, true), since: "0.7.0" },
+  "ordered view": { start: (scene) => view(scene, true) },
   "subscriber": { start: subscriber },
   "replay": { start: replay },
 };

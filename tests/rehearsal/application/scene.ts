@@ -5,6 +5,8 @@ import type { FelixClient } from "@felix/client";
 
 export interface Scene {
   readonly client: FelixClient;
+  /** The lease of a lock, if the condition needs a longer one than the programs' own. */
+  readonly lockLeaseMs: number | null;
   /** Runs `count` calls at once, and counts those that fail. */
   calls(count: number, call: (n: number) => Promise<unknown>): Promise<void>;
   /**
@@ -20,8 +22,6 @@ export interface Scene {
 export type Round = (id: string) => Promise<void>;
 
 export interface Program {
-  /** The first release that can run the program. */
-  readonly since?: string | undefined;
   start(scene: Scene): Round | Promise<Round>;
 }
 

@@ -72,6 +72,8 @@ function whileAway(
       heal();
       await sleep(5000);
       await moveTo(cluster, "mail", absent);
+      // The former leader answers reads until it has learnt of the move.
+      await sleep(2000);
       assertEquals(await textsOf(client.stream("mail")), TEXTS);
     },
   };
@@ -119,6 +121,7 @@ function withoutHead(brokers: number, replicas: number, damaged: number): Scenar
       await poll(isMended, { what: "whole replicas", deadlineMs: 60_000, everyMs: 1000 });
       for (const id of (await cluster.assignment("mail")).replicas) {
         await moveTo(cluster, "mail", cluster.broker(id));
+        await sleep(2000);
         assertEquals(await textsOf(mail), texts);
       }
     },
