@@ -12,6 +12,17 @@ groups:
             {{ $labels.instance }}: Prometheus cannot scrape this server.
           description: >-
             Run `felix cluster status`. Start the server, or remove the target.
+      - alert: FelixMetricsWithheld
+        expr: max by (cluster, namespace, instance) (felix_metrics_withheld) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: Prometheus has no valid token for this broker, so the alerts on
+            jobs, queues and groups cannot fire.
+          description: >-
+            The label `reason` of felix_metrics_withheld has the cause. See scrape with Prometheus
+            (docs/metrics.md#scrape-with-prometheus).
       - alert: FelixClusterFailing
         expr: max by (cluster, namespace, code) (felix_cluster_findings{severity="critical"}) > 0
         for: 2m

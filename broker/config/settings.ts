@@ -32,7 +32,7 @@ export type KafkaSettings = Values<typeof KAFKA_SETTINGS>;
 /** All settings of a broker process; docs/configuration.md describes each. */
 export interface BrokerSettings
   extends
-    Omit<Values<typeof LISTENER_SETTINGS>, "quicListener">,
+    Omit<Values<typeof LISTENER_SETTINGS>, "quicListener" | "metricsTokenOnLoopback">,
     Values<typeof IDENTITY_SETTINGS>,
     Values<typeof CLUSTER_SETTINGS>,
     Omit<Values<typeof STORAGE_SETTINGS>, "compactionFollowsWrites" | "fsyncMode">,
@@ -44,6 +44,8 @@ export interface BrokerSettings
     Values<typeof LIFECYCLE_SETTINGS> {
   /** Whether clients can connect over QUIC; absent: `on`. */
   readonly quicListener?: "auto" | "on" | "off";
+  /** Whether metrics with names need a token even if all listeners are on loopback; absent: no. */
+  readonly metricsTokenOnLoopback?: boolean;
   /** When records are fsynced. The setting's value `shared` is `on_commit` with `sharesFsync`. */
   readonly fsyncMode: "none" | "periodic" | "on_commit";
   /** Whether the small appends of many shards share one fsync in mode `on_commit`. */

@@ -141,9 +141,12 @@ export const LISTENER_SETTINGS = {
       const isForDevelopment = settings.isSet("FELIX_DEV_FILE");
       return { hostname: isForDevelopment ? "127.0.0.1" : "0.0.0.0", port: 8080 };
     },
-    summary:
-      "Metrics and probes, plain HTTP without authentication. The default is 127.0.0.1:8080 " +
+    summary: "Metrics and probes, in plain HTTP. The default is 127.0.0.1:8080 " +
       "while `FELIX_DEV_FILE` is set.",
+  }),
+  metricsTokenOnLoopback: setting("FELIX_METRICS_TOKEN_ON_LOOPBACK", BOOLEAN, "false", {
+    summary: "Require a token for [metrics with names](metrics.md#scrape-with-prometheus) even " +
+      "if the broker listens only on loopback, as behind a proxy. `felix server` sets it.",
   }),
   quicCongestionControl: setting("FELIX_QUIC_CONGESTION_CONTROL", choice("cubic", "bbr"), "cubic", {
     summary: "Congestion control of what the broker sends over QUIC, to clients and to other " +

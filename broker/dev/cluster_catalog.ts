@@ -9,9 +9,10 @@ const TIMEOUT_MS = 15_000;
 /** Replicated on every broker; a write is acknowledged once two of them have it. */
 const REPLICATED = { consistency: "Quorum", replication_factor: 3 };
 const LEDGER = { name: "ledger", shards: 4, ...REPLICATED };
-/** The name of the built-in cache that is replicated. */
-const REPLICATED_CACHE = "sessions";
-/** Its display name while it has one replica, because a single broker has created it. */
+const ALONE = { consistency: "Leader", replication_factor: 1 };
+/** The built-in cache whose display name records who has created the catalog. */
+const MARKED_CACHE = "sessions";
+/** Its display name while the catalog has one replica, because a single broker has created it. */
 const UNREPLICATED = "sessions of one broker";
 
 /**
@@ -40,9 +41,9 @@ export async function createCatalog(
   // Only durable streams can be replicated.
   const replicates = durable && brokers >= REPLICATED.replication_factor;
   const { streams: builtIn, caches } = builtInCatalog(durable);
-  const alone = { consistency: "Leader", replication_factor: 1 };
+  const replicas = replicates ? REPLICATED : ALONE;
   const streams = [
-    ...builtIn.map(({ name, shards }) => ({ name, shards, ...alone })),
+    ...builtIn.map(({ name, shards }) => ({ name, shards, ...replicas })),
     ...(replicates ? [LEDGER] : []),
   ];
   const namespaces = `/v1/tenants/${TENANT}/namespaces`;
@@ -53,13 +54,17 @@ export async function createCatalog(
     await create(`${root}/streams`, name, body);
   }
   for (const { name, shards } of caches) {
-    const own = name === REPLICATED_CACHE &&
-      (replicates ? REPLICATED : { display_name: UNREPLICATED });
-    await create(`${root}/caches`, name, { cache: name, shards, ...alone, ...own });
+    const mark = name === MARKED_CACHE && !replicates && { display_name: UNREPLICATED };
+    await create(`${root}/caches`, name, { cache: name, shards, ...replicas, ...mark });
   }
-  const cache = `${root}/caches/${REPLICATED_CACHE}`;
+  const cache = `${root}/caches/${MARKED_CACHE}`;
   if (replicates && JSON.parse((await ask("GET", cache)).text).display_name === UNREPLICATED) {
-    await ask("PATCH", cache, { ...REPLICATED, display_name: REPLICATED_CACHE });
+    const paths = [
+      ...builtIn.map(({ name }) => `${root}/streams/${name}`),
+      ...caches.map(({ name }) => `${root}/caches/${name}`),
+    ].filter((path) => path !== cache);
+    for (const path of paths) await ask("PATCH", path, REPLICATED);
+    await ask("PATCH", cache, { ...REPLICATED, display_name: MARKED_CACHE });
   }
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return { streams: names(streams), caches: names(caches) };

@@ -195,6 +195,7 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
     FELIX_CONTROLPLANE_CA: join(directory, "ca.pem"),
     FELIX_DURABLE_STORAGE_DIR: join(machine.dataDirectory, workerDirectory(worker)),
     FELIX_QUIC_BIND: at(bind, ports.client),
+    FELIX_METRICS_TOKEN_ON_LOOPBACK: "true",
     ...tls("FELIX_TLS", directory),
     ...ports.kafka !== undefined && { FELIX_KAFKA_LISTEN: at(bind, ports.kafka) },
     FELIX_INTERNAL_BIND: at(bind, ports.peer),

@@ -35,12 +35,14 @@ import { adminUrls } from "../kafka/topic_admin.ts";
 import type { KafkaHost } from "../server/listeners/kafka_host.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
 import type { ForwardLinks } from "../server/forwarding/types.ts";
+import { verifyUnrevoked } from "../server/revocation.ts";
 import { startBroker } from "../server/server.ts";
 import type { RunningBroker } from "../server/server.ts";
 import type { Fetch } from "./cluster/cluster_node.ts";
 import { keyFile } from "./files.ts";
 import { groupEnvironment } from "./group_environment.ts";
 import type { BrokerHost } from "./host.ts";
+import type { Logins } from "./metrics_access.ts";
 import type { Prepared } from "./prepare.ts";
 import { retentionOf } from "./storage.ts";
 import { interruptibleSleep } from "./shutdown.ts";
@@ -202,6 +204,7 @@ export interface Serving {
   readonly renewCertificate: (tls: KeyPair) => void;
   /** Stops renewing the keys that verify tokens. */
   readonly stopPrefetching: () => void;
+  readonly logins: Logins;
 }
 
 /** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
@@ -290,6 +293,10 @@ export async function listen(
       broker,
       kafkaPort: kafka?.port ?? null,
       stopPrefetching: () => prefetcher?.close(),
+      logins: {
+        controlPlane,
+        verify: (tenant, token) => verifyUnrevoked({ tokens, cluster: view }, tenant, token),
+      },
       renewCertificate: ({ cert, key }) => {
         for (const { listener } of listeners) listener.renewCertificate!(cert, key);
         tls = { cert, key };

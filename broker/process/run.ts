@@ -8,6 +8,7 @@ import { compactStreams } from "../catalog/compact_streams.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
+import { renderMetrics } from "../metrics/named_series.ts";
 import { ClusterClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
 import type { Parts, Serving } from "./assemble.ts";
@@ -17,6 +18,7 @@ import { ClusterNode } from "./cluster/cluster_node.ts";
 import { describeRunning, forgetRunning, touchRunning } from "./dev_file.ts";
 import { realHost } from "./host.ts";
 import type { BrokerHost, ProbeListener, StopRequests } from "./host.ts";
+import { MetricsAccess, metricsNeedToken } from "./metrics_access.ts";
 import type { Prepared } from "./prepare.ts";
 import { readiness } from "./readiness.ts";
 import type { ProbeState } from "./readiness.ts";
@@ -105,7 +107,8 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   if (prepared.catalog !== null) {
     await applyCatalog(catalog, prepared.catalog, settings.catalogFile, log);
   }
-  const probes = await bindProbes(parts, links, state);
+  const access = new MetricsAccess();
+  const probes = await bindProbes(parts, links, state, access);
   if (probes === null) return EXIT.failed;
   const stopLag = measureLoopLag(metrics.process.eventLoopLag);
   const requests = host.listenToRequests();
@@ -137,6 +140,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
     return EXIT.failed;
   }
   const { broker, kafkaPort, renewCertificate } = serving;
+  access.logins = serving.logins;
   certificates.add({
     name: "clients",
     shown: tls,
@@ -187,16 +191,24 @@ async function bindProbes(
   parts: Parts,
   { cluster, workers, certificates, host }: Links,
   state: ProbeState,
+  access: MetricsAccess,
 ): Promise<ProbeListener | null> {
   const { settings: { metricsBind }, log } = parts;
   const page = metricsOf(parts, cluster?.metrics ?? null, certificates);
   const ready = () => readiness(state);
+  const needsToken = metricsNeedToken(parts.settings);
   try {
     const probes = await host.listenToProbes({
       "/live": () => new Response("ok"),
       "/ready": ready,
       "/healthz": ready,
-      "/metrics": async () => await page.render(await workers?.scrape()),
+      "/metrics": async (request) => {
+        const withheld = needsToken && request !== undefined
+          ? await access.whyWithheld(request.headers.get("authorization"))
+          : null;
+        const others = await workers?.scrape() ?? [];
+        return await renderMetrics([page.read(), ...others], withheld);
+      },
     });
     log.child("metrics").info("metrics listener started", { addr: probes.address });
     return probes;

@@ -17,7 +17,7 @@ export function whyEnded(context: BrokerContext, grants: Grants): string | null 
 
 /** The grants of a token that is valid and not revoked. @throws {AuthRefused} */
 export async function verifyUnrevoked(
-  context: BrokerContext,
+  context: Pick<BrokerContext, "tokens" | "cluster">,
   tenant: string,
   token: string,
 ): Promise<Grants> {
@@ -27,7 +27,10 @@ export async function verifyUnrevoked(
   return grants;
 }
 
-function whyRevoked({ cluster }: BrokerContext, { credentialIds }: Grants): string | null {
+function whyRevoked(
+  { cluster }: Pick<BrokerContext, "cluster">,
+  { credentialIds }: Grants,
+): string | null {
   if (cluster === null || credentialIds === undefined) return null;
   if (credentialIds.some((id) => cluster.isRevoked?.(id))) return CREDENTIAL_DELETED;
   return credentialIds.some((claim) => cluster.isReplaced?.(claim)) ? SECRET_REPLACED : null;

@@ -26,7 +26,8 @@ For one member of a group:
   --raft-bind IP:PORT listen for the other members on this address only
 
 A complete group of three. On separate machines, list their addresses, give each the same token,
-and leave out the two BIND variables:
+leave out the two BIND variables, and set FELIX_CONTROLPLANE_TLS_CERT and _KEY, and
+FELIX_RAFT_TLS_CERT, _KEY and _CA:
 
   export FELIX_RAFT_PEER_TOKEN=$(openssl rand -hex 32)
   for n in 1 2 3; do

@@ -146,10 +146,6 @@ async function startInstance(
     });
     const { api, metrics, bootstrap } = instance.listeners;
     log.info("serving", { api: api.port, metrics: metrics.port, bootstrap: bootstrap?.port });
-    const { bind: { hostname }, tlsCert } = settings;
-    if (tlsCert === null && !hostname.startsWith("127.") && hostname !== "::1") {
-      log.warn("tokens are sent unencrypted: set FELIX_CONTROLPLANE_TLS_CERT and _KEY");
-    }
     return instance;
   } catch (error) {
     await store.close();

@@ -3,6 +3,7 @@
 
 import {
   ConfigError,
+  formatAddress,
   readSettingsFile,
   resolveSettings,
   settingsIn,
@@ -34,6 +35,7 @@ export function readSettings(
     ? { ...settings, bootstrapToken: secretIn(secretFile, readFile) }
     : settings;
   checkTogether(whole);
+  checkEncrypted(whole);
   return whole;
 }
 
@@ -99,9 +101,37 @@ function checkTogether(settings: ControlPlaneSettings): void {
   if (new Set(ofTls.map((path) => path === null)).size > 1) {
     refuse("FELIX_BOOTSTRAP_TLS_CERT, _KEY and _CLIENT_CA must be set together");
   }
-  const { hostname } = settings.bootstrapBind;
-  const isLoopback = hostname === "::1" || hostname.startsWith("127.");
-  if (settings.bootstrapDevTokens && !(settings.bootstrapEnabled && isLoopback)) {
+  if (
+    settings.bootstrapDevTokens &&
+    !(settings.bootstrapEnabled && isLoopback(settings.bootstrapBind))
+  ) {
     refuse("FELIX_BOOTSTRAP_DEV_TOKENS needs the bootstrap listener on a loopback address");
   }
+}
+
+/** Refuses a listener that would take secrets from other machines in plain HTTP unasked. */
+function checkEncrypted(settings: ControlPlaneSettings): void {
+  if (settings.plaintext) return;
+  const refuse = (name: string, address: Address, certificates: string): never => {
+    throw new ConfigError(
+      "conflict",
+      `${name} is ${formatAddress(address)}, where secrets would travel unencrypted: ` +
+        `set ${certificates}, or use a loopback address, or set ` +
+        "FELIX_CONTROLPLANE_PLAINTEXT=true if the network encrypts the traffic",
+    );
+  };
+  const { bind, tlsCert, bootstrapEnabled, bootstrapBind, bootstrapTlsCert } = settings;
+  if (tlsCert === null && !isLoopback(bind)) {
+    refuse("FELIX_CONTROLPLANE_BIND", bind, "FELIX_CONTROLPLANE_TLS_CERT and _KEY");
+  }
+  if (bootstrapEnabled && bootstrapTlsCert === null && !isLoopback(bootstrapBind)) {
+    const certificates = "FELIX_BOOTSTRAP_TLS_CERT, _KEY and _CLIENT_CA";
+    refuse("FELIX_BOOTSTRAP_BIND_ADDR", bootstrapBind, certificates);
+  }
+}
+
+type Address = ControlPlaneSettings["bind"];
+
+function isLoopback({ hostname }: Address): boolean {
+  return hostname === "::1" || hostname.startsWith("127.");
 }

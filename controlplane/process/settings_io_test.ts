@@ -1,12 +1,17 @@
 // Where settings come from, and which are refused (spec/controlplane.md §15).
 
 import { ConfigError, unknownVariables } from "@felix/service";
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { ineffectiveVariables, readSettings, SETTINGS } from "./settings.ts";
 
-function read(variables: Record<string, string> = {}, file = "") {
+function readExactly(variables: Record<string, string>, file = "") {
   const all: Record<string, string> = { FELIX_CONTROLPLANE_CONFIG: file && "f", ...variables };
   return readSettings((name) => all[name], () => file);
+}
+
+/** Reads the settings of an instance that needs no certificate. */
+function read(variables: Record<string, string> = {}, file = "") {
+  return readExactly({ FELIX_CONTROLPLANE_PLAINTEXT: "true", ...variables }, file);
 }
 
 Deno.test("the environment wins over the file, and the file over defaults", () => {
@@ -40,7 +45,7 @@ Deno.test("booleans are parsed as in the broker", () => {
 });
 
 Deno.test("the bootstrap secret may be in a file", () => {
-  const secret = { FELIX_BOOTSTRAP_TOKEN_FILE: "f" };
+  const secret = { FELIX_BOOTSTRAP_TOKEN_FILE: "f", FELIX_CONTROLPLANE_BIND: "127.0.0.1:1" };
   const readFile = () => " in the file\n";
   assertEquals(
     readSettings((name) => (secret as Record<string, string>)[name], readFile).bootstrapToken,
@@ -128,4 +133,35 @@ Deno.test("variables that only upstream Felix uses are reported as having no eff
 
 Deno.test("streams, caches and Kafka's offsets get three replicas by default", () => {
   assertEquals(read({}).defaultReplicationFactor, 3);
+});
+
+const API_TLS = { FELIX_CONTROLPLANE_TLS_CERT: "c", FELIX_CONTROLPLANE_TLS_KEY: "k" };
+
+Deno.test("the API takes plain HTTP beyond loopback only if a setting asks for it", () => {
+  for (const address of ["", "0.0.0.0:1", "[::]:1", "192.0.2.1:1"]) {
+    const bind = { FELIX_CONTROLPLANE_BIND: address };
+    const { code, message } = assertThrows(() => readExactly(bind), ConfigError);
+    assertEquals(code, "conflict");
+    assertMatch(message, /FELIX_CONTROLPLANE_TLS_CERT.*FELIX_CONTROLPLANE_PLAINTEXT=true/);
+    readExactly({ ...bind, ...API_TLS });
+    readExactly({ ...bind, FELIX_CONTROLPLANE_PLAINTEXT: "true" });
+    readExactly(bind, "plaintext: true");
+  }
+  for (const address of ["127.0.0.1:1", "127.0.0.2:1", "[::1]:1"]) {
+    readExactly({ FELIX_CONTROLPLANE_BIND: address });
+  }
+});
+
+Deno.test("the bootstrap listener needs its own certificate beyond loopback", () => {
+  const closed = { ...API_TLS, FELIX_BOOTSTRAP_BIND_ADDR: "0.0.0.0:1", FELIX_BOOTSTRAP_TOKEN: "t" };
+  const open = { ...closed, FELIX_BOOTSTRAP_ENABLED: "true" };
+  readExactly(closed);
+  assertThrows(() => readExactly(open), ConfigError, "FELIX_BOOTSTRAP_TLS_CERT");
+  readExactly({ ...open, FELIX_CONTROLPLANE_PLAINTEXT: "true" });
+  readExactly({
+    ...open,
+    FELIX_BOOTSTRAP_TLS_CERT: "c",
+    FELIX_BOOTSTRAP_TLS_KEY: "k",
+    FELIX_BOOTSTRAP_TLS_CLIENT_CA: "a",
+  });
 });

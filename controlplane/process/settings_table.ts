@@ -52,11 +52,15 @@ export const TABLE = {
   }),
   tlsCert: setting("FELIX_CONTROLPLANE_TLS_CERT", PATH, null, {
     key: "tls_cert",
-    summary: "certificate chain of the API, PEM; without one, tokens are sent unencrypted",
+    summary: "certificate chain of the API, PEM; required beyond loopback",
   }),
   tlsKey: setting("FELIX_CONTROLPLANE_TLS_KEY", PATH, null, {
     key: "tls_key",
     summary: "private key of that certificate, PEM",
+  }),
+  plaintext: setting("FELIX_CONTROLPLANE_PLAINTEXT", BOOLEAN, "false", {
+    key: "plaintext",
+    summary: "let the API and the bootstrap listener serve plain HTTP beyond loopback",
   }),
   regionId: setting("FELIX_REGION_ID", TEXT, "local", {
     key: "region_id",

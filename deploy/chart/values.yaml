@@ -39,6 +39,7 @@ imagePullSecrets: []
 nodeSelector: {}
 tolerations: []
 affinity: {}
+# Prometheus also needs a credential: see docs/deployment.md, "Monitor the pods".
 podAnnotations: {}
 
 # Storage class of all volumes; empty: the cluster's default.

@@ -4,7 +4,13 @@
 
 import type { Disk } from "@felix/storage";
 import { visible } from "@felix/storage/inspect";
-import { readMembers, readMemberSettings, readTls, readToken } from "../config/member_config.ts";
+import {
+  checkEncrypted,
+  readMembers,
+  readMemberSettings,
+  readTls,
+  readToken,
+} from "../config/member_config.ts";
 import type { ReadVariable } from "../config/member_config.ts";
 import { importSnapshot } from "../member/import_snapshot.ts";
 import type { MemberStatus } from "../member/status.ts";
@@ -98,7 +104,9 @@ function groupOf({ variable, readFile }: RaftCommandHost): Group {
     throw new RaftError("invalid_config", reason);
   }
   const text = (path: string) => new TextDecoder().decode(readFile(path));
-  const addresses = readMembers(peers).map(({ address }) => address);
+  const members = readMembers(peers);
+  checkEncrypted(variable, members);
+  const addresses = members.map(({ address }) => address);
   return { clusterId, addresses, token: readToken(variable, text), tls: readTls(variable, text) };
 }
 

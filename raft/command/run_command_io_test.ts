@@ -1,7 +1,7 @@
 // `felix raft` against a fake member: a response cannot inject rows or terminal escapes into the
 // output, and a promotion is retried.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { raftCommand } from "../../tests/support/clusters/raft_command.ts";
 
 const FORGED = "x\n127.0.0.1:1  member 9\x1b[2J";
@@ -44,4 +44,11 @@ Deno.test("felix raft promote asks again while the learner has not caught up", a
     ++asked < 3 ? Response.json(refusal, { status: 409 }) : Response.json({ result: 7 });
   assertEquals(await answeredBy(third, ["promote", "2"]), "entry 7\n");
   assertEquals(await against(409, refusal, "promote", "2"), "felix: refused: not_caught_up\n");
+});
+
+Deno.test("felix raft does not send the peer token beyond loopback unencrypted", async () => {
+  // Without a token, the command could contact no member even if it accepted the address.
+  const environment = { FELIX_RAFT_PEERS: "1=one.invalid:8444", FELIX_RAFT_CLUSTER_ID: "test" };
+  const { text } = await raftCommand(environment, ["status"]);
+  assertMatch(text, /FELIX_RAFT_TLS_CERT.*FELIX_RAFT_PLAINTEXT=true/);
 });

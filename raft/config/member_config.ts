@@ -67,12 +67,13 @@ export function readMemberSettings(
     throw invalid("FELIX_RAFT_INITIAL_CLUSTER_STATE", "is `new` or `existing`");
   }
   const { everyEntries, keptEntries, everyBytes } = DEFAULT_SNAPSHOT_POLICY;
-  return {
+  const bind = readAddress("FELIX_RAFT_BIND_ADDR", read);
+  const settings: MemberSettings = {
     memberId,
     clusterId: needed(read, "FELIX_RAFT_CLUSTER_ID"),
     directory: needed(read, "FELIX_RAFT_DATA_DIR"),
     members,
-    ...readAddress("FELIX_RAFT_BIND_ADDR", read) ?? defaultBind(members, memberId),
+    ...bind ?? defaultBind(members, memberId, mayLeaveLoopback(read)),
     token: readToken(read, readFile),
     tls: readTls(read, readFile),
     initialState,
@@ -87,6 +88,42 @@ export function readMemberSettings(
     writeTimeoutMs: whole(read, "FELIX_RAFT_WRITE_TIMEOUT_MS", 10_000, 1),
     readyMaxLag: whole(read, "FELIX_RAFT_READY_MAX_LAG", 1000, 1),
   };
+  checkEncrypted(read, members);
+  if (!isLoopback(settings.hostname) && !mayLeaveLoopback(read)) {
+    throw unencrypted("FELIX_RAFT_BIND_ADDR", `${settings.hostname}:${settings.port}`);
+  }
+  return settings;
+}
+
+/**
+ * Refuses to send the peer token and the state to another machine in plain HTTP, unless a setting
+ * asks for it. Throws `invalid_config`.
+ */
+export function checkEncrypted(read: ReadVariable, members: readonly Member[]): void {
+  if (mayLeaveLoopback(read)) return;
+  const remote = members.find(({ address }) => !isLoopback(hostOf(address)));
+  if (remote !== undefined) throw unencrypted("FELIX_RAFT_PEERS", remote.address);
+}
+
+function mayLeaveLoopback(read: ReadVariable): boolean {
+  return flag(read, "FELIX_RAFT_PLAINTEXT") || read("FELIX_RAFT_TLS_CERT") !== undefined;
+}
+
+function unencrypted(name: string, address: string): RaftError {
+  return invalid(
+    name,
+    `has ${address}, where secrets would travel unencrypted: set FELIX_RAFT_TLS_CERT, _KEY and ` +
+      "_CA, or use loopback addresses, or set FELIX_RAFT_PLAINTEXT=true if the network encrypts " +
+      "the traffic",
+  );
+}
+
+function hostOf(address: string): string {
+  return address.replace(/^\[|\]?:\d+$/g, "").replace(/^localhost$/, "127.0.0.1");
+}
+
+function isLoopback(host: string): boolean {
+  return /^(127(\.\d+){3}|::1|localhost)$/.test(host);
 }
 
 function checkComplete(read: ReadVariable): void {
@@ -114,17 +151,18 @@ function checkComplete(read: ReadVariable): void {
 function defaultBind(
   members: readonly Member[],
   memberId: number,
+  mayLeaveLoopback: boolean,
 ): Pick<MemberSettings, "hostname" | "port" | "fallback"> {
   const listed = members.map(({ id, address }) => ({
     id,
-    host: address.replace(/^\[|\]?:\d+$/g, "").replace(/^localhost$/, "127.0.0.1"),
+    host: hostOf(address),
     port: Number(address.split(":").at(-1)),
   }));
   const { host, port } = listed.find(({ id }) => id === memberId)!;
-  const isOnLoopback = listed.every(({ host }) => /^(127(\.\d+){3}|::1)$/.test(host));
+  const isOnLoopback = listed.every(({ host }) => isLoopback(host));
   if (port === DEFAULT_PORT) {
     const sharesPort = isOnLoopback && listed.filter((each) => each.port === port).length > 1;
-    return { hostname: sharesPort ? host : "0.0.0.0", port };
+    return { hostname: sharesPort || !mayLeaveLoopback ? host : "0.0.0.0", port };
   }
   const everyInterface = host.includes(":") ? "::" : "0.0.0.0";
   const fallback = { hostname: isOnLoopback ? "127.0.0.1" : "0.0.0.0", port: DEFAULT_PORT };

@@ -1,16 +1,17 @@
 // A member's settings: defaults, refusals that name the variable, and the table in raft/README.md.
 
-import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { RaftError } from "../raft_error.ts";
 import { readFlags, readMemberSettings } from "./member_config.ts";
 
-const GIVEN = {
+const REQUIRED = {
   FELIX_RAFT_NODE_ID: "2",
   FELIX_RAFT_DATA_DIR: "/var/lib/felix/raft",
   FELIX_RAFT_PEERS: "2=two:8444,1=one:8444",
   FELIX_RAFT_CLUSTER_ID: "blue",
   FELIX_RAFT_PEER_TOKEN: "t".repeat(32),
 };
+const GIVEN = { ...REQUIRED, FELIX_RAFT_PLAINTEXT: "true" };
 
 const settings = (changes: Record<string, string | undefined> = {}) =>
   readMemberSettings(
@@ -104,7 +105,33 @@ Deno.test("raft settings: a member listens on its listed port, and on the defaul
 
 Deno.test("raft settings: one error names everything that is missing", () => {
   const { message } = assertThrows(() => readMemberSettings(() => undefined, () => ""), RaftError);
-  for (const name of [...Object.keys(GIVEN), "--cluster-id", "--initial-cluster-state new"]) {
+  for (const name of [...Object.keys(REQUIRED), "--cluster-id", "--initial-cluster-state new"]) {
     assertStringIncludes(message, name);
   }
+});
+
+Deno.test("raft settings: plain HTTP stays on loopback unless a setting asks for it", () => {
+  const tls = { FELIX_RAFT_TLS_CERT: "/c", FELIX_RAFT_TLS_KEY: "/k", FELIX_RAFT_TLS_CA: "/a" };
+  const local = "1=localhost:7001,2=[::1]:7002";
+  const exposed = [
+    {},
+    { FELIX_RAFT_BIND_ADDR: "127.0.0.1:8444" },
+    { FELIX_RAFT_PEERS: "1=127.example:7001,2=127.0.0.1:7002" },
+    ...["0.0.0.0:1", "[::]:1", ":1", "127.example:1"]
+      .map((address) => ({ FELIX_RAFT_PEERS: local, FELIX_RAFT_BIND_ADDR: address })),
+  ];
+  for (const changes of exposed) {
+    const unasked = { ...changes, FELIX_RAFT_PLAINTEXT: undefined };
+    const { code, message } = assertThrows(() => settings(unasked), RaftError);
+    assertEquals(code, "invalid_config");
+    assertMatch(message, /FELIX_RAFT_TLS_CERT.*FELIX_RAFT_PLAINTEXT=true/);
+    settings({ ...unasked, ...tls });
+    settings(changes);
+  }
+  const hostOf = (FELIX_RAFT_PEERS: string, more = {}) =>
+    settings({ FELIX_RAFT_PEERS, FELIX_RAFT_PLAINTEXT: undefined, ...more }).hostname;
+  assertEquals(hostOf(local), "::1");
+  assertEquals(hostOf(local, { FELIX_RAFT_BIND_ADDR: "localhost:1" }), "localhost");
+  assertEquals(hostOf("2=127.0.0.1:8444"), "127.0.0.1");
+  assertEquals(hostOf("2=127.0.0.1:8444", tls), "0.0.0.0");
 });

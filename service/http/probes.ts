@@ -10,8 +10,8 @@ export interface ProbeRoutes<Ready = Response> {
   readonly "/ready": () => Ready;
   /** A legacy alias of `/live` or `/ready`. */
   readonly "/healthz": () => Response;
-  /** The metrics as text. */
-  readonly "/metrics": () => Promise<string>;
+  /** The metrics as text, as the sender of `request` may see them; without it, all of them. */
+  readonly "/metrics": (request?: Request) => Promise<string>;
 }
 
 export async function answerProbe(
@@ -24,7 +24,7 @@ export async function answerProbe(
     return new Response("not found", { status: 404 });
   }
   try {
-    const answer = await routes[pathname as keyof ProbeRoutes]();
+    const answer = await routes[pathname as keyof ProbeRoutes](request);
     return typeof answer === "string" ? metricsAnswer(answer) : answer;
   } catch {
     return new Response("internal error", { status: 500 });

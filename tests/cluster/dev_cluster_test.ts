@@ -70,6 +70,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
   const felix = felixIn(folder.path);
   const { shards } = JSON.parse(await done(felix, "shard list ledger --json"));
   assertEquals(shards.length, 4);
+  await poll(() => done(felix, "cluster status"), { what: "a healthy cluster", everyMs: 500 });
   assertMatch(await done(felix, "feature finalize --all"), /enabled already/);
   await done(felix, "feature finalize jump_hash_routing --yes");
   await done(felix, "stream create jump --shards 2 --key-mapping jumpHash");

@@ -98,8 +98,17 @@ Deno.test("the two tasks provide what the development broker does", async () => 
   assertEquals(logs.match(/.*"(level|outcome)":"error".*/g), null);
   assertEquals([await broker.stop(), await planes.stop()], [0, 0]);
 
-  // The guide's failover needs this cache on every broker.
+  // The guide's failover needs the built-in streams and caches on every broker.
   await Deno.remove(`${folder.path}/.felix/dev.json`).catch(() => {});
   await using _cluster = await startDevCluster(`${folder.path}/.felix`);
-  assertStringIncludes(await done(felix, "cache show sessions --json"), '"replication_factor":3');
+  for (
+    const show of [
+      "cache show sessions",
+      "cache show wide",
+      "stream show events",
+      "stream show wide",
+    ]
+  ) {
+    assertStringIncludes(await done(felix, `${show} --json`), '"replication_factor":3');
+  }
 });

@@ -4,6 +4,19 @@ rule_files: [alerts.yml]
 evaluation_interval: 1m
 
 tests:
+  - name: a scrape without a valid token is noticed, even if the reason changes
+    interval: 1m
+    input_series:
+      - series: felix_metrics_withheld{instance="a",reason="no_token"}
+        values: 1x2 0x7
+      - series: felix_metrics_withheld{instance="a",reason="expired"}
+        values: 0x2 1x7
+      - series: felix_metrics_withheld{instance="starting",reason="unavailable"}
+        values: 1x1 0x8
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FelixMetricsWithheld
+        exp_alerts: [{ exp_labels: { severity: warning, instance: a } }]
   - name: only the leader reports unplaceable shards
     interval: 1m
     input_series:

@@ -20,6 +20,7 @@ const BOOTSTRAP_TOKEN = "bootstrap-token-of-a-simulated-cluster";
 const CLUSTER_ACTIONS = /^(tenant\.manage|node\.|rbac\.policy\.manage)/;
 const RETRANSMIT_MS = 500;
 const ENVIRONMENT: Readonly<Record<string, string>> = {
+  FELIX_CONTROLPLANE_PLAINTEXT: "true",
   FELIX_BOOTSTRAP_ENABLED: "true",
   FELIX_BOOTSTRAP_DEV_TOKENS: "true",
   FELIX_BOOTSTRAP_TOKEN: BOOTSTRAP_TOKEN,
