@@ -119,3 +119,23 @@ Deno.test("group logs: followers delete the records that the leader compacted aw
   await pass();
   assertEquals(await cursorsOf(c), "live", "a replica that is too far behind is rebuilt");
 });
+
+Deno.test("group logs: a rebuild of cursors leaves the slot to the dead letters", async () => {
+  const { brokers, pass, a, b } = await threeReplicas(false);
+  for (const name of [CURSORS, LETTERS] as const) await a.leader!.open(name);
+  // Both logs halt, and the cursors are the first to retry their rebuild.
+  brokers.intercept = (_node, _log, { kind }) => kind === "rebuild" ? null : undefined;
+  for (const name of [CURSORS, LETTERS] as const) {
+    await pass("b");
+    const log = a.leader!.logOf(name);
+    await a.write(record("compacted"), name);
+    const cut = await log.roll();
+    await a.write(record("live"), name);
+    await log.trimBefore(cut);
+    await pass();
+  }
+  delete brokers.intercept;
+  await pass();
+  assertEquals([await cursorsOf(b), a.throttle.rebuilding], ["live", 0]);
+  assertEquals(a.report!.caughtUp, ["b", "c"]);
+});

@@ -320,3 +320,29 @@ Deno.test("followers of an idle shard learn the commit offset, which retention n
   const { b, c } = await three();
   assertEquals([b, c].map(({ driver }) => driver.logOf(SHARD)!.generations.floor), [1, 1]);
 });
+
+Deno.test("health: a replica is verified once it holds what it had confirmed", async () => {
+  const { brokers, pass, restart, a, b } = await three();
+  const backup = b.disk.afterCrash(WHOLE);
+  await a.write(record("y"));
+  await pass();
+  let batches = 0;
+  brokers.intercept = (node, _, request) => {
+    if (node !== "b" || request.kind !== "records") return undefined;
+    return batches-- > 0 ? undefined : null;
+  };
+  backup.open("/data/restored", "create").close();
+  const again = await restart("b", backup);
+  await brokers.assign({});
+  await pass();
+  assertEquals([await held(again), again.driver.unhealthyReasons().unverified], ["x", 1]);
+  // The leader commits `z` with the third replica as soon as `y` is on its way.
+  const { intercept } = brokers;
+  batches = 1;
+  brokers.intercept = (node, log, request) => {
+    if (node === "b" && request.kind === "records" && batches === 1) void a.write(record("z"));
+    return intercept(node, log, request);
+  };
+  await pass();
+  assertEquals([await held(again), again.driver.unhealthyReasons().unverified], ["xy", 0]);
+});

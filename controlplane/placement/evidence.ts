@@ -3,7 +3,15 @@
 
 import type { ReplicaReport, ShardAssignment } from "../model/records.ts";
 import type { PlacementInput, PlacementPolicy } from "./input.ts";
-import type { Shard } from "./shard.ts";
+import { keyText, type Shard } from "./shard.ts";
+
+/** Samples of a leader's tail offset that are older than this are ignored. */
+export const MAX_SAMPLE_AGE_MS = 30_000;
+/** A replica may lack the writes of this long. A move stops writes until it has them. */
+const NEAR_MS = 1000;
+
+/** A shard with its leader's last report. */
+export type Reported = Pick<Shard, "key" | "assignment" | "report">;
 
 /** How long a report stays fresh, in milliseconds. */
 export function reportLifetimeMs(policy: PlacementPolicy): number {
@@ -79,9 +87,26 @@ export function lagOf(report: ReplicaReport, id: string): number | undefined {
   return Math.max(0, report.leader_offset - offset);
 }
 
-/** Whether a replica lags by at most `maxLag` records, so that it may take over the shard. */
-export function isNear(report: ReplicaReport | undefined, id: string, maxLag: number): boolean {
+/** Records appended per second between the last two samples; `undefined` without two. */
+export function writeRateOf(input: PlacementInput, shard: Reported): number | undefined {
+  const tails = input.recentTails?.get(keyText(shard.key));
+  if (tails === undefined || tails.older === tails.newer) return undefined;
+  if (currentReport(input, shard) === undefined) return undefined;
+  const { older, newer } = tails;
+  if (input.nowMillis - newer.atMillis > MAX_SAMPLE_AGE_MS) return undefined;
+  const elapsedMs = (newer.reportedAtMillis ?? 0) - (older.reportedAtMillis ?? 0);
+  return elapsedMs > 0 ? Math.ceil(1000 * (newer.offset - older.offset) / elapsedMs) : 0;
+}
+
+/**
+ * Whether a replica lags so little that it may vote or take over the shard. The limit grows with
+ * the write rate, because a distant replica always lacks the writes of its last round trip.
+ */
+export function isNear(input: PlacementInput, shard: Reported, id: string): boolean {
+  const report = currentReport(input, shard);
   if (report === undefined || Object.hasOwn(report.halted, id)) return false;
+  const recentWrites = (writeRateOf(input, shard) ?? 0) * NEAR_MS / 1000;
+  const maxLag = Math.max(input.policy.fenceMaxLagRecords, recentWrites);
   return report.caught_up.includes(id) || (lagOf(report, id) ?? Infinity) <= maxLag;
 }
 

@@ -2,18 +2,15 @@
 // lag is measured in time as well as in records. A follower of a busy shard is in sync while it
 // keeps up; an unreachable follower never is, even if the shard is idle.
 
-import { currentReport, isNear, isRelocating, lastOffset } from "./evidence.ts";
+import { currentReport, isNear, isRelocating, lastOffset, MAX_SAMPLE_AGE_MS } from "./evidence.ts";
+import type { Reported } from "./evidence.ts";
 import type { Handover, PlacementInput, PlannedStep, RecentTails } from "./input.ts";
-import { keyText, type Shard } from "./shard.ts";
+import { keyText } from "./shard.ts";
 
 /** Minimum time between two samples of a leader's tail. */
 const SAMPLE_MS = 5000;
-/** Samples of a leader's tail offset that are older than this are ignored. */
-const MAX_SAMPLE_AGE_MS = 30_000;
 /** After a step of a move, how long the leader has to confirm the replicas that were in sync. */
 const HANDOVER_MS = 10_000;
-
-type Reported = Pick<Shard, "key" | "assignment" | "report">;
 
 /** Why a follower is not in sync. `unreported`: the leader is new or has no current report. */
 export type SyncFault = "unreachable" | "lagging" | "unreported";
@@ -33,16 +30,6 @@ export function trackTails(
     else tails.set(text, { generation, older: known.newer, newer });
   }
   return tails;
-}
-
-/** Records appended per second between the last two samples; `undefined` without two. */
-export function writeRateOf(input: PlacementInput, shard: Reported): number | undefined {
-  const tails = input.recentTails?.get(keyText(shard.key));
-  if (tails === undefined || tails.older === tails.newer) return undefined;
-  if (currentReport(input, shard) === undefined) return undefined;
-  const { older, newer } = tails;
-  const elapsedMs = (newer.reportedAtMillis ?? 0) - (older.reportedAtMillis ?? 0);
-  return elapsedMs > 0 ? Math.ceil(1000 * (newer.offset - older.offset) / elapsedMs) : 0;
 }
 
 /** Notes which replicas are in sync before the moves among `steps` begin a new generation. */
@@ -88,7 +75,7 @@ function reportedFaultOf(input: PlacementInput, shard: Reported, id: string): Sy
   const report = currentReport(input, shard);
   if (report?.leader_offset === undefined) return "unreported";
   if (id === shard.assignment?.leader) return null;
-  if (isNear(report, id, input.policy.fenceMaxLagRecords)) return null;
+  if (isNear(input, shard, id)) return null;
   const offset = lastOffset(report, id);
   const known = input.recentTails?.get(keyText(shard.key));
   const tails = known?.generation === report.generation ? known : undefined;

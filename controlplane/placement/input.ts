@@ -26,7 +26,7 @@ export interface PlacementPolicy {
   readonly maxConcurrentMoves: number;
   /** Maximum concurrent moves from or to one broker; 0: no limit. */
   readonly maxMovesPerNode: number;
-  /** Maximum lag, in records, at which a move stops writes (fences the shard) to hand it over. */
+  /** Lag in records at which a move stops writes; `isNear` allows a busy shard more. */
   readonly fenceMaxLagRecords: number;
   /** Time without progress after which a move is abandoned; 0: never. */
   readonly moveTimeoutMs: number;

@@ -2,8 +2,16 @@
 // Pure and in key order. Offsets come only from current reports.
 
 import type { HaltedCopy, MoveReason, ShardKey } from "../model/records.ts";
-import { currentReport, isHalted, isNear, isRelocating, lagOf, members } from "./evidence.ts";
-import { type SyncFault, syncFaultOf, writeRateOf } from "./in_sync.ts";
+import {
+  currentReport,
+  isHalted,
+  isNear,
+  isRelocating,
+  lagOf,
+  members,
+  writeRateOf,
+} from "./evidence.ts";
+import { type SyncFault, syncFaultOf } from "./in_sync.ts";
 import type { PlacementInput } from "./input.ts";
 import { bytesOf } from "./machine_loads.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
@@ -252,6 +260,6 @@ export function countBehind(input: PlacementInput, node: string): number {
     if (!["live", "draining"].includes(fleet.availability(shard, node))) return true;
     const report = currentReport(input, shard);
     if (leader === node) return report?.leader_offset === undefined;
-    return !isNear(report, node, input.policy.fenceMaxLagRecords);
+    return !isNear(input, shard, node);
   }).length;
 }

@@ -4,6 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { ReplicaReport, Stream } from "../model/records.ts";
 import { shardOf } from "../state/testing/machine_fixture.ts";
+import { trackTails } from "./in_sync.ts";
 import { trackJoins } from "./join_progress.ts";
 import { listReplication } from "./listings.ts";
 import { keepReplica, requestMove } from "./operator_moves.ts";
@@ -70,6 +71,30 @@ Deno.test("moves: a single-replica shard is copied, stops writes, then changes l
     });
     assertEquals(cluster.pass(), {});
   }
+});
+
+Deno.test("moves: a busy shard stops writes once the destination lags by at most a second", () => {
+  const [cluster] = draining(2);
+  const destination = other(cluster);
+  assertEquals(cluster.pass(), { "s/0": "stage" });
+  const report = (tail: number, lag: number) =>
+    cluster.report("s", {
+      caught_up: [],
+      leader_offset: tail,
+      offsets: { [destination]: tail - lag },
+    });
+  report(100_000, 3000);
+  let recentTails = trackTails(cluster.input());
+  const actionAt = (tail: number, lag: number) => {
+    report(tail, lag);
+    return plan({ ...cluster.input(), recentTails })[0]!.action;
+  };
+  cluster.nowMillis += 5000;
+  assertEquals(actionAt(150_000, 3000), "waiting", "the write rate is not known yet");
+  recentTails = trackTails({ ...cluster.input(), recentTails });
+  assertEquals([actionAt(150_000, 10_001), actionAt(150_000, 10_000)], ["waiting", "fence"]);
+  cluster.nowMillis += 31_000;
+  assertEquals(actionAt(150_000, 3000), "waiting", "the samples are too old");
 });
 
 Deno.test("moves: an in-sync follower takes over, then the old leader leaves", () => {

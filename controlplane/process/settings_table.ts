@@ -114,7 +114,7 @@ export const TABLE = {
   }),
   fenceMaxLagRecords: setting("FELIX_SHARD_MOVE_FENCE_MAX_LAG_RECORDS", COUNT_OR_ZERO, "1000", {
     key: "shard_move_fence_max_lag_records",
-    summary: "maximum lag of the new replica, in records, at which a shard is fenced for its move",
+    summary: "lag in records at which a move fences its shard; one second of writes if more",
   }),
   moveTimeoutMs: setting("FELIX_SHARD_MOVE_TIMEOUT_MS", MILLISECONDS_OR_ZERO, "1800000", {
     key: "shard_move_timeout_ms",

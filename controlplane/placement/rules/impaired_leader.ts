@@ -5,7 +5,7 @@
 import type { ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";
 import type { Decision } from "../decision.ts";
-import { currentReport, isHalted, isNear, isSuspected } from "../evidence.ts";
+import { isHalted, isNear, isSuspected } from "../evidence.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 import { preferUnderShare } from "./balance.ts";
@@ -21,12 +21,11 @@ export function planImpairedLeader(
   const { leader, replicas } = current;
   if (fleet.isFavoured(leader) || input.paused || input.movesLeaders === false) return null;
   if (fleet.outrunsSlowDisk(shard)) return null;
-  const report = currentReport(input, shard);
   const isBetter = (id: string): boolean =>
     fleet.isHealthy(leader) ? fleet.isFavoured(id) : fleet.isHealthy(id);
   const followers = replicas.filter((id) =>
     fleet.availability(shard, id) === "live" && isBetter(id) && !isHalted(shard, id) &&
-    !isSuspected(input, id, leader) && isNear(report, id, input.policy.fenceMaxLagRecords)
+    !isSuspected(input, id, leader) && isNear(input, shard, id)
   );
   const successor = furthest(fleet, shard, preferUnderShare(pass, shard, followers));
   return successor === undefined ? null : beginMove(pass, shard, current, successor, "drain");

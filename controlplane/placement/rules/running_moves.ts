@@ -8,15 +8,7 @@ import { awaitsRepair } from "./change_set.ts";
 import { planImpairedLeader } from "./impaired_leader.ts";
 import { planCutOver } from "./cut_over.ts";
 import { type Decision, type MoveFields, revise, WAITING, waiting, without } from "../decision.ts";
-import {
-  currentReport,
-  isHalted,
-  isHaltedNow,
-  isNear,
-  isSuspected,
-  isUnreached,
-  learnerOf,
-} from "../evidence.ts";
+import { isHalted, isHaltedNow, isNear, isSuspected, isUnreached, learnerOf } from "../evidence.ts";
 import type { StepAction } from "../input.ts";
 import type { Pass } from "../pass.ts";
 import { canDrop, isSettled } from "../settled.ts";
@@ -111,7 +103,6 @@ function planStaged(
   current: ShardAssignment,
   successor: string,
 ): Decision {
-  const { policy } = pass.input;
   const failure = failureOf(pass, shard, successor);
   if (failure !== null) {
     const replicas = without(current.replicas, learnerOf(current));
@@ -119,7 +110,7 @@ function planStaged(
     return { action: failure, assignment: revise(current, replicas, current.state, move) };
   }
   const isReady = !isUnreached(pass.input, successor, current.leader) &&
-    isNear(currentReport(pass.input, shard), successor, policy.fenceMaxLagRecords);
+    isNear(pass.input, shard, successor);
   if (isReady) {
     const assignment = revise(current, current.replicas, "draining", current);
     return { action: "fence", assignment };
@@ -135,8 +126,7 @@ function planStaged(
  * replicas has every record written before the current generation.
  */
 function canAdvance({ input }: Pass, shard: Shard, joining: string): boolean {
-  const report = currentReport(input, shard);
-  return isNear(report, joining, input.policy.fenceMaxLagRecords) && isSettled(shard);
+  return isNear(input, shard, joining) && isSettled(shard);
 }
 
 /**

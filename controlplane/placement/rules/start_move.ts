@@ -37,9 +37,8 @@ export function beginMove(
 ): Write {
   const { input } = pass;
   const isMember = current.replicas.includes(destination);
-  const report = currentReport(input, shard);
   const isReady = isMember && !isUnreached(input, destination, current.leader) &&
-    isNear(report, destination, input.policy.fenceMaxLagRecords);
+    isNear(input, shard, destination);
   const replicas = isMember ? current.replicas : [...current.replicas, destination];
   const assignment = revise(current, replicas, isReady ? "draining" : current.state, {
     successor: destination,
