@@ -42,7 +42,7 @@ export interface LogHead {
 export type LogRequest =
   /** Tells the follower to store these records. */
   | { readonly kind: "records"; readonly batch: ReplicationBatch }
-  /** The leader has removed the records below `base`; the follower resets its log, or does so too. */
+  /** The leader's log begins at `base`; the follower resets its log, or removes what is older. */
   | { readonly kind: "bootstrap"; readonly base: number }
   /** Tells the follower to rebuild its log from offset `base`, keeping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }

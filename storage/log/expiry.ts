@@ -1,5 +1,5 @@
-// Reads a log's records to learn whether they have expired (spec/storage.md §12). Times in a log are
-// not monotonic, so no record's time stands for those of others. A time in the future is from a
+// Reads a log's records to learn whether they have expired (spec/storage.md §12). Times in a log
+// are not monotonic, so no record's time stands for those of others. A time in the future is from a
 // wrong clock, and keeps nothing.
 
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";

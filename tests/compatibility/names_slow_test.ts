@@ -1,5 +1,5 @@
-// Settings, commands, flags and metrics of the last release: `released/*/names.txt` has one name per
-// line, followed by its keys, flags or type.
+// Settings, commands, flags and metrics of the last release: `released/*/names.txt` has one name
+// per line, followed by its keys, flags or type.
 
 import { assertEquals } from "@std/assert";
 import { todaysNames } from "./names.ts";

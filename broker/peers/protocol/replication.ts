@@ -32,8 +32,8 @@ export interface ReplicateRebuild {
 
 /**
  * A leader's request that a replica reject older leaders from now on. It may also request or
- * release a read lease, or ask where a stream begins. The `inSync` kind instead tells a replica that it holds all committed
- * records.
+ * release a read lease, or ask where a stream begins. The `inSync` kind instead tells a replica
+ * that it holds all committed records.
  */
 export interface Fence {
   readonly kind:

@@ -1,6 +1,6 @@
-// The leader's side of a stream's retention (spec/replication.md §8.6). Rules (P9): only a confirmed
-// leader raises the base; it deletes records only once a majority has that base; a follower that
-// lacks records above it does not count as a full replica until it has been copied again.
+// The leader's side of a stream's retention (spec/replication.md §8.6). Rules (P9): only a
+// confirmed leader raises the base; it deletes records only once a majority has that base; a
+// follower that lacks records above it counts as a full replica only after it was copied again.
 
 import { type RetentionLeader, type SegmentLog, StorageError } from "@felix/storage";
 import type { AskReplica } from "../environment.ts";

@@ -38,7 +38,7 @@ Deno.test("a follower removes what its leader has removed, whatever its own limi
   assertEquals(basesOf(a, b, c), [1, 1, 1]);
 });
 
-Deno.test("a leader that is cut off removes nothing, unless the consistency is Leader", async () => {
+Deno.test("a leader that is cut off removes nothing from a Quorum shard", async () => {
   for (const isQuorum of [true, false]) {
     const { brokers, pass, a } = await filled(isQuorum);
     brokers.cutOff = ["a"];
@@ -91,7 +91,7 @@ Deno.test("a follower that has restarted is sent the base again", async () => {
   assertEquals(basesOf(restarted), [2]);
 });
 
-Deno.test("without a quorum, a follower gets the base after the journal entries for it", async () => {
+Deno.test("on a Leader shard, a follower gets the base after the journal", async () => {
   const { brokers, pass, a, b } = await filled(false);
   await a.write(RECORD, "group_cursors");
   await pass();

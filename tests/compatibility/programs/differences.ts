@@ -1,5 +1,5 @@
-// The last release's tests that fail on today's code. Rule: a test belongs here only if it expects a
-// wrong result, the refusal of what now works, or an internal detail on which no program relies.
+// The last release's tests that fail on today's code. Rule: a test belongs here only if it expects
+// a wrong result, the refusal of what now works, or an internal detail on which no program relies.
 
 /** A test of a release that today's code is right to fail. */
 export interface Difference {

@@ -1,8 +1,14 @@
 // The records that clients write: plain, or of every kind. A record's text encodes all its
 // contents, so records can be compared by their texts.
 
-import { encodeCommitBody, encodeExtensions, encodeTrimBody, RecordKind } from "@felix/storage";
-import type { NewRecord } from "@felix/storage";
+import {
+  encodeCommitBody,
+  encodeExtensions,
+  encodeTrimBody,
+  RecordKind,
+  StorageError,
+} from "@felix/storage";
+import type { NewRecord, SegmentLog } from "@felix/storage";
 import type { Random } from "../random.ts";
 
 const encoder = new TextEncoder();
@@ -33,4 +39,19 @@ export function anyRecord(text: string, tail: number, random: Random): NewRecord
 export function textOf({ kind, payload, extension }: Omit<NewRecord, "tag">): string {
   const text = kind ? `${kind.toString(16)}:${payload.toHex()}` : decoder.decode(payload);
   return extension === undefined ? text : `${text}+${decoder.decode(extension.subarray(1))}`;
+}
+
+/** The floor in the last entry of a journal below `end`; without one, nothing is kept. */
+export async function floorIn(journal: SegmentLog | null, end = Infinity): Promise<number> {
+  if (journal === null) return Infinity;
+  try {
+    for (let at = Math.min(end, journal.tail) - 1; at >= journal.base; at--) {
+      const { records: [entry] } = await journal.readSome(at, { maxRecords: 1 });
+      if (!entry!.kind) return Number(decoder.decode(entry!.payload));
+    }
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
+    return 0;
+  }
+  return Infinity;
 }

@@ -1,13 +1,22 @@
-// Retention under changing limits, floors and clocks. A broker learns the limit with its assignment,
-// and the floor from its journal, so those of a broker that is away are out of date. Rule: a replica
-// that may lead has every record that its leader still wants.
+// Retention under changing limits, floors and clocks. A broker learns the limit with its
+// assignment, and the floor from its journal, so those of a broker that is away are out of date.
+// Rule: a replica that may lead has every record that its leader still wants.
 
-import { type RetentionPolicy, type SegmentLog, StorageError } from "@felix/storage";
+import { type RetentionPolicy, StorageError } from "@felix/storage";
 import { NotLeadingError } from "@felix/broker/replication";
-import { plainRecord } from "./records.ts";
+import type { Profile } from "./profile.ts";
+import { floorIn, plainRecord } from "./records.ts";
 import type { SimulatedBroker } from "./simulated_broker.ts";
-import { Violation } from "./witness.ts";
-import type { World } from "./world.ts";
+import type { Surroundings } from "./surroundings.ts";
+import { Violation, type Witness } from "./witness.ts";
+
+/** The parts of the simulation that retention acts on. */
+interface World extends Surroundings {
+  readonly profile: Profile;
+  readonly brokers: ReadonlyMap<string, SimulatedBroker>;
+  readonly witness: Witness;
+  readonly ignoreCrash: (error: unknown) => void;
+}
 
 const MAX_AGE_MICROS = 1_500_000;
 
@@ -93,19 +102,4 @@ export class Retention {
       })
     );
   }
-}
-
-/** The floor in the last entry of a journal below `end`; without one, nothing is kept. */
-export async function floorIn(journal: SegmentLog | null, end = Infinity): Promise<number> {
-  if (journal === null) return Infinity;
-  try {
-    for (let at = Math.min(end, journal.tail) - 1; at >= journal.base; at--) {
-      const { records: [entry] } = await journal.readSome(at, { maxRecords: 1 });
-      if (!entry!.kind) return Number(new TextDecoder().decode(entry!.payload));
-    }
-  } catch (error) {
-    if (!(error instanceof StorageError)) throw error;
-    return 0;
-  }
-  return Infinity;
 }

@@ -31,7 +31,7 @@ import type {
 import { silentLog } from "@felix/service";
 import type { ShardAssignment } from "@felix/controlplane/metadata";
 import { guardOf, NO_CLIENTS, writeTo } from "../../support/clusters/bare_replicas.ts";
-import { floorIn } from "./retention.ts";
+import { floorIn } from "./records.ts";
 import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 /** The shard, as brokers name it. */

@@ -292,7 +292,7 @@ Deno.test("the records below an offset have expired only if each of them has", a
   assertEquals(await expired(1501), [true, true, true, false, true, false, false]);
 });
 
-Deno.test("by size, records have expired if those after them fill the limit's minimum", async () => {
+Deno.test("by size, records have expired if those after them fill the minimum", async () => {
   const { log } = await open();
   const sizes = [...Array(100).fill(10), ...Array(10).fill(100_000)];
   await log.append(sizes.map((size) => ({ payload: new Uint8Array(size) })));

@@ -96,7 +96,7 @@ export class RetainedRecords {
     return this.#client.stream(RETAINED).group("workers").seek(target, CALL);
   }
 
-  /** A leader that cannot reach the control plane keeps its limit, so look at what it has cached. */
+  /** A leader without the control plane keeps its limit, so check its cached metadata. */
   async #raiseLimit(): Promise<boolean> {
     const seconds = RAISED_SECONDS + this.#raises++;
     await this.#cluster.setRetention(RETAINED, { max_age_seconds: seconds });
