@@ -94,6 +94,7 @@ import "./test_job_test.ts";
 import "./times_test.ts";
 import "./trim_test.ts";
 import "./typed_values_test.ts";
+import "./upstream_client_test.ts";
 import "./user_token_test.ts";
 import "./viewer_test.ts";
 import "./wire_fuzz_test.ts";

@@ -177,14 +177,16 @@ function decode({ flags, payload }: Frame): (out: ByteWriter) => void {
     const { tenant, namespace, stream, key, requestId, ack, producerId, sequence } = publish;
     const payloads = recordViews(publish.records, publish.count);
     const producer = producerId === undefined ? {} : { producerId, sequence: sequence! };
-    const fields = { tenant, namespace, stream, key, requestId, ack, payloads, ...producer };
-    return (out) => encodePublish(out, fields);
+    const fields = { key, shard: publish.shard, requestId, ack, ...producer };
+    return (out) => encodePublish(out, { tenant, namespace, stream, payloads, ...fields });
   }
   if ((flags & FLAG_BINARY_PUBLISH_ACK) !== 0) {
     const ack = decodePublishAck(flags, payload);
     return (out) => encodePublishAck(out, ack);
   }
-  const batch = decodeEventBatch(flags, payload);
+  // No flag says whether a reason follows a count of skipped offsets, so both layouts are tried.
+  const batch = unlessRefused(() => decodeEventBatch(flags, payload)) ??
+    decodeEventBatch(flags, payload, true);
   return (out) => encodeEventBatch(out, batch);
 }
 

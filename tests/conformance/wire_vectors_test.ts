@@ -37,6 +37,7 @@ interface FrameVector {
   readonly message: Readonly<Record<string, unknown>>;
   readonly payload_text?: string;
   readonly decode_only?: string;
+  readonly skip_reason?: true;
 }
 
 interface MalformedVector {
@@ -44,6 +45,7 @@ interface MalformedVector {
   readonly bytes_hex: string;
   readonly decoder: string;
   readonly expect: string;
+  readonly skip_reason?: true;
 }
 
 interface RoutingVector {
@@ -173,6 +175,10 @@ function describePublish(frame: PublishFrame): Record<string, unknown> {
     ...(idempotent
       ? { producer_id: plain(frame.producerId), sequence: plain(frame.sequence) }
       : {}),
+    ...(frame.shard === undefined ? {} : { shard: frame.shard }),
+    ...(frame.blocks === null
+      ? {}
+      : { blocks_hex: recordViews(frame.blocks, frame.count).map(hexOf) }),
     key_hex: hexOf(frame.key),
     tenant_id: frame.tenant,
     namespace: frame.namespace,
@@ -185,7 +191,9 @@ function encodeAgain(out: ByteWriter, frame: PublishFrame): void {
   const { tenant, namespace, stream, key, requestId, ack, producerId, sequence } = frame;
   const payloads = recordViews(frame.records, frame.count);
   const producer = producerId === undefined ? {} : { producerId, sequence: sequence! };
-  encodePublish(out, { tenant, namespace, stream, key, requestId, ack, payloads, ...producer });
+  const blocks = frame.blocks === null ? undefined : recordViews(frame.blocks, frame.count);
+  const fields = { key, shard: frame.shard, requestId, ack, blocks, ...producer };
+  encodePublish(out, { tenant, namespace, stream, payloads, ...fields });
 }
 
 function describeAck({ requestId, error, owner, offset }: PublishAck): Record<string, unknown> {
@@ -215,6 +223,7 @@ function describeEvents(batch: EventBatch): Record<string, unknown> {
     ...(legacy ? { subscription_id: plain(batch.subscriptionId) } : {}),
     base_offset: plain(batch.baseOffset ?? null),
     skipped_before: plain(batch.skippedBefore),
+    ...(batch.skipReason === undefined ? {} : { skip_reason: batch.skipReason }),
     publisher: batch.publisher ?? null,
     payloads_hex: batch.payloads.map(hexOf),
     ...(batch.timestamps === undefined ? {} : { timestamps_micros: plain(batch.timestamps) }),
@@ -222,7 +231,10 @@ function describeEvents(batch: EventBatch): Record<string, unknown> {
 }
 
 /** Decodes a frame of any kind; returns its description and a function that re-encodes it. */
-function readBinary({ flags, payload }: Frame): [unknown, (out: ByteWriter) => void] {
+function readBinary(
+  { flags, payload }: Frame,
+  hasSkipReason = false,
+): [unknown, (out: ByteWriter) => void] {
   if ((flags & FLAG_BINARY_PUBLISH_BATCH) !== 0) {
     const frame = decodePublish(flags, payload);
     return [describePublish(frame), (out) => encodeAgain(out, frame)];
@@ -232,20 +244,20 @@ function readBinary({ flags, payload }: Frame): [unknown, (out: ByteWriter) => v
     return [describeAck(ack), (out) => encodePublishAck(out, ack)];
   }
   assert((flags & (FLAG_BINARY_EVENT_BATCH | FLAG_BINARY_EVENT_BATCH_SHARED)) !== 0);
-  const batch = decodeEventBatch(flags, payload);
+  const batch = decodeEventBatch(flags, payload, hasSkipReason);
   return [describeEvents(batch), (out) => encodeEventBatch(out, batch)];
 }
 
 /** Returns a function that re-encodes a decoded frame. */
-function againOf(frame: Frame): (out: ByteWriter) => void {
-  if (frame.flags !== 0) return readBinary(frame)[1];
+function againOf(frame: Frame, hasSkipReason = false): (out: ByteWriter) => void {
+  if (frame.flags !== 0) return readBinary(frame, hasSkipReason)[1];
   const message = decodeMessage(frame.payload);
   return (out) => encodeMessage(message, out);
 }
 
 Deno.test("the wire vector files hold the expected number of vectors", () => {
-  assertEquals(vectors("wire_v1.json").length, 268);
-  assertEquals(vectors("wire_v1_malformed.json").length, 102);
+  assertEquals(vectors("wire_v1.json").length, 272);
+  assertEquals(vectors("wire_v1_malformed.json").length, 108);
 });
 
 for (const vector of vectors<FrameVector>("wire_v1.json")) {
@@ -258,7 +270,7 @@ for (const vector of vectors<FrameVector>("wire_v1.json")) {
     if (frame.flags === 0) again = checkJson(vector, frame);
     else {
       const { code_number: number, ...expected } = vector.message;
-      const [description, encode] = readBinary(frame);
+      const [description, encode] = readBinary(frame, vector.skip_reason);
       assertSays(description, expected, vector.name);
       if (typeof number === "number") {
         assertEquals(codeName(number), vector.message["code"]);
@@ -280,7 +292,7 @@ function verdict(read: () => unknown): unknown {
 }
 
 /** Decodes with the decoder that a malformed vector names. */
-function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): void {
+function decodeWith({ decoder, expect, skip_reason }: MalformedVector, bytes: Uint8Array): void {
   if (decoder === "frame") {
     if (expect !== "too_large") decodeFrame(bytes);
     else {
@@ -306,7 +318,7 @@ function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): vo
       return;
     case "event_batch":
     case "shared_event_batch":
-      decodeEventBatch(flags, payload);
+      decodeEventBatch(flags, payload, skip_reason);
       return;
     default:
       assertEquals(decoder, "json");
@@ -386,4 +398,13 @@ Deno.test("recorded exchanges of the published client decode and re-encode", asy
     assertEquals(canonical.c2b, frames.c2b, "what the client sends is always canonical");
     assert(canonical.b2c >= frames.b2c - 11, "only the stub broker's member order may differ");
   });
+});
+
+Deno.test("the binary frames of the recorded client of 0.8.1 decode and re-encode", () => {
+  const recorded = vectors<Exchange>("captured_client_0_8_1.json").flatMap(({ frames }) => frames);
+  const binary = recorded.filter(({ hex }) => hex !== "" && hex.slice(12, 16) !== "0000");
+  assert(binary.length > 50);
+  for (const { hex } of binary) {
+    assertEquals(written(againOf(readFrame(Uint8Array.fromHex(hex)), true)).toHex(), hex);
+  }
 });

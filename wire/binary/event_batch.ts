@@ -37,6 +37,8 @@ export interface EventBatchInput {
   readonly baseOffset?: bigint;
   /** Number of offsets just below `baseOffset` that hold no event; omitted if 0. */
   readonly skippedBefore?: bigint;
+  /** The byte that says why. Set it exactly if `EXTENSION_PUBLISH_SHARD` was negotiated. */
+  readonly skipReason?: number;
   /** Publishing principal, at most 255 bytes. */
   readonly publisher?: string;
   /** Append time of every event, microseconds since the Unix epoch. */
@@ -55,6 +57,8 @@ export interface EventBatchHead {
   readonly baseOffset?: bigint;
   /** Number of offsets just below `baseOffset` that hold no event. */
   readonly skippedBefore: bigint;
+  /** Why they hold none, if the batch says so: 0 removed, 1 lost in a recovery, 2 skipped by one. */
+  readonly skipReason?: number;
   /** Publishing principal. */
   readonly publisher?: string;
   /** Events in the batch. */
@@ -109,6 +113,7 @@ export function encodeEventBatch(out: ByteWriter, batch: EventBatchInput): void 
   if (subscriptionId !== undefined) out.u64(subscriptionId);
   if (baseOffset !== undefined) out.u64(baseOffset);
   if (skipped > 0n) out.u64(skipped);
+  if (skipped > 0n && batch.skipReason !== undefined) out.u8(batch.skipReason);
   if (publisher !== undefined) {
     const at = out.length;
     out.u8(0);
@@ -162,12 +167,14 @@ export function writeEventHeader(
 /**
  * Decodes an event batch and checks every length, without splitting it into events. Only the events
  * of an extended frame are copied, into the plain layout, in memory from `allocate` if it is given.
+ * `hasSkipReason`: a byte follows a count of skipped offsets, which no flag announces.
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
 export function decodeEventRecords(
   flags: number,
   payload: Uint8Array,
   allocate?: (bytes: number) => Uint8Array,
+  hasSkipReason = false,
 ): EventRecords {
   const has = (flag: number): boolean => (flags & flag) !== 0;
   const legacy = has(FLAG_BINARY_EVENT_BATCH);
@@ -190,6 +197,8 @@ export function decodeEventRecords(
   const subscriptionId = legacy ? view.getBigUint64(take(8)) : undefined;
   const baseOffset = has(FLAG_EVENT_BATCH_OFFSETS) ? view.getBigUint64(take(8)) : undefined;
   const skippedBefore = has(FLAG_EVENT_BATCH_SKIPPED) ? view.getBigUint64(take(8)) : 0n;
+  const isExplained = hasSkipReason && has(FLAG_EVENT_BATCH_SKIPPED);
+  const skipReason = isExplained ? view.getUint8(take(1)) : undefined;
   let publisher: string | undefined;
   if (has(FLAG_EVENT_BATCH_PUBLISHER)) {
     const length = view.getUint8(take(1));
@@ -215,6 +224,7 @@ export function decodeEventRecords(
   };
   if (subscriptionId !== undefined) batch.subscriptionId = subscriptionId;
   if (baseOffset !== undefined) batch.baseOffset = baseOffset;
+  if (skipReason !== undefined) batch.skipReason = skipReason;
   if (publisher !== undefined) batch.publisher = publisher;
   if (apart?.blocks) batch.blocks = apart.blocks;
   return batch;
@@ -232,11 +242,16 @@ function endOfEvents(view: DataView, at: number, count: number, prefixBytes: num
 }
 
 /**
- * Decodes an event batch, with or without a subscription id.
+ * Decodes an event batch, with or without a subscription id. Pass `hasSkipReason` exactly if
+ * `EXTENSION_PUBLISH_SHARD` was negotiated.
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
-export function decodeEventBatch(flags: number, payload: Uint8Array): EventBatch {
-  const decoded = decodeEventRecords(flags, payload);
+export function decodeEventBatch(
+  flags: number,
+  payload: Uint8Array,
+  hasSkipReason = false,
+): EventBatch {
+  const decoded = decodeEventRecords(flags, payload, undefined, hasSkipReason);
   const { records, blocks, prefixBytes, payloadBytes: _, ...batch } = decoded;
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
   const payloads: Uint8Array[] = [];

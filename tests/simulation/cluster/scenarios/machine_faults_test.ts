@@ -193,15 +193,14 @@ async function holdTimers(cluster: SimulatedCluster): Promise<void> {
 }
 
 async function holdRetention(cluster: SimulatedCluster): Promise<void> {
-  const retention = { max_age_seconds: 10, max_size_bytes: null };
+  const retention = { max_age_seconds: 60, max_size_bytes: null };
   const [, follower] = await create(cluster, "stream", "orders", { retention });
   await (await cluster.connect()).stream("orders").publish("x");
   follower.process.wallOffsetMs = HOUR_MS;
   await sleep(30_000);
   const removed = () => follower.metric("felix_storage_retention_segments_deleted_total");
   assertEquals(await removed(), 0);
-  follower.process.wallOffsetMs = 0;
-  await poll(async () => await removed() > 0, { what: "retention" });
+  await poll(async () => await removed() > 0, { what: "retention", deadlineMs: 60_000 });
 }
 
 /** All brokers end, and the leader starts alone with a clock that is two days ahead. */
@@ -332,7 +331,7 @@ export const SCENARIOS: Scenarios = {
     run: jump(HOUR_MS),
   },
   "a leader with a wrong clock fires no timer until the clock is fixed": { run: holdTimers },
-  "a follower with a wrong clock pauses age-based retention until it is fixed": {
+  "a follower with a wrong clock removes records when its leader does": {
     run: holdRetention,
   },
   "a broker that starts alone with a wrong clock, after a crash, expires nothing": {
