@@ -51,10 +51,8 @@ export async function hasExpiredBelow(
 ): Promise<boolean> {
   const from = Math.max(state.base, state.hiddenBelow);
   if (offset <= from) return true;
-  if (maxBytes !== undefined) {
-    // Another replica may hold the same records in more segments, whose headers count there.
-    const headerBytes = SEGMENT_HEADER_BYTES * (state.sealed.length + 2 * PARTS);
-    if (await bytesFrom(state, offset) + headerBytes >= retainedBytes(maxBytes)) return true;
+  if (maxBytes !== undefined && isMinimum(state, await bytesFrom(state, offset), maxBytes)) {
+    return true;
   }
   if (maxAgeMicros === undefined) return false;
   const isYoung = (micros: number): boolean => nowMicros - micros <= maxAgeMicros;
@@ -64,6 +62,24 @@ export async function hasExpiredBelow(
     lastMicros = times.at(-1) ?? lastMicros;
   }
   return lastMicros > 0 && !isYoung(lastMicros);
+}
+
+/** Whether `policy` lets go the records before the log's base, the last of which had this time. */
+export function hasExpiredBeforeBase(
+  state: LogState,
+  lastMicros: number,
+  { maxBytes, maxAgeMicros = Infinity }: RetentionPolicy,
+  nowMicros: number,
+): boolean {
+  if (maxBytes !== undefined && isMinimum(state, state.bytes, maxBytes)) return true;
+  return lastMicros > 0 && nowMicros - lastMicros > maxAgeMicros;
+}
+
+/** Whether `bytes` of the log are as much as its size limit must leave. */
+function isMinimum({ sealed }: LogState, bytes: number, maxBytes: number): boolean {
+  // Another replica may hold the same records in more segments, whose headers count there.
+  const headerBytes = SEGMENT_HEADER_BYTES * (sealed.length + 2 * PARTS);
+  return bytes + headerBytes >= retainedBytes(maxBytes);
 }
 
 /** The times of the records in [from, until), a page at a time. */

@@ -57,7 +57,7 @@ export interface EventBatchHead {
   readonly baseOffset?: bigint;
   /** Number of offsets just below `baseOffset` that hold no event. */
   readonly skippedBefore: bigint;
-  /** Why they hold none, if the batch says so: 0 removed, 1 lost in a recovery, 2 skipped by one. */
+  /** Why they hold none, if sent: 0 removed, 1 lost in a recovery, 2 skipped by one. */
   readonly skipReason?: number;
   /** Publishing principal. */
   readonly publisher?: string;

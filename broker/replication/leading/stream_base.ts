@@ -31,7 +31,7 @@ interface Follower {
   /** `connectionsTo` at that time. A follower that has restarted has forgotten the base. */
   connection: number;
   isSending: boolean;
-  /** Whether retention is being asked about the records that the follower lacks. */
+  /** Whether retention is being asked about the records between its base and the leader's. */
   isChecking: boolean;
   /** Whether it lacks records that the leader retains. */
   lacksHead: boolean;
@@ -86,8 +86,7 @@ export class StreamBase implements RetentionLeader {
   }
 
   get base(): number {
-    const { base, leaderBase } = this.#log;
-    return Math.max(base, leaderBase, this.#decided);
+    return Math.max(this.#log.base, this.#certainBase);
   }
 
   /** Whether a follower lacks records that this leader retains. */
@@ -125,9 +124,10 @@ export class StreamBase implements RetentionLeader {
   send(): void {
     const ask = this.#ask;
     if (ask === null) return;
-    const { base } = this;
     this.#releaseIfShared();
     for (const [node, follower] of this.#followers) {
+      // A learner compares the base with its own, so it must get where the leader's log begins.
+      const base = this.#leader.set.learners.includes(node) ? this.base : this.#certainBase;
       const connection = this.#setup.connectionsTo?.(node) ?? 0;
       if (connection !== follower.connection) follower.base = Math.min(follower.base, 0);
       if (follower.isSending || follower.base >= base || !this.#mayRemove(node, base)) continue;
@@ -151,12 +151,15 @@ export class StreamBase implements RetentionLeader {
     // A follower that has reopened its log has forgotten the base.
     follower.base = Math.min(follower.base, head.leaderBase);
     const trimmedBelow = this.#log.landmarks.trim?.before ?? 0;
-    if (head.base <= Math.max(this.base, trimmedBelow)) follower.lacksHead = false;
-    else if (this.#leader.set.learners.includes(node)) {
+    if (head.base <= Math.max(this.base, trimmedBelow)) {
+      follower.lacksHead = false;
+      const isInDoubt = Math.max(head.base, this.#certainBase, trimmedBelow) < this.#log.base;
+      if (isInDoubt) void this.#check(follower, () => this.#checkOwnBase(node));
+    } else if (this.#leader.set.learners.includes(node)) {
       // The base makes a learner start over.
       follower.lacksHead = true;
       follower.base = -1;
-    } else if (!follower.isChecking) void this.#checkHead(follower, head.base);
+    } else void this.#check(follower, () => this.#checkHead(follower, head.base));
     this.send();
   }
 
@@ -165,18 +168,44 @@ export class StreamBase implements RetentionLeader {
    * If the records in between have expired, the leader removes them too.
    */
   async #checkHead(follower: Follower, base: number): Promise<void> {
+    const verdict = await this.#setup.store.expireBelow(this.#shard, base);
+    if (verdict === "undecided" || follower.lacksHead === (verdict === "needed")) return;
+    follower.lacksHead = verdict === "needed";
+    this.#onProgress();
+  }
+
+  /**
+   * This log begins after a follower's, and no leader is known to have decided that. The follower
+   * keeps its records unless they have expired, since 0.11.0 may have removed too much here.
+   */
+  async #checkOwnBase(node: string): Promise<void> {
+    const log = this.#log;
+    const { base } = log;
+    const last = await this.#ask?.(node, { kind: "fetch", from: base - 1, maxBytes: 1 });
+    if (last?.kind !== "fetched") return;
+    const micros = last.batch.records.times?.[0] ?? 0;
+    if (!await this.#setup.store.accountsForBase(this.#shard, micros)) return;
+    if (!this.#leader.isServing) return;
+    log.leaderBase = Math.max(log.leaderBase, base);
+    this.send();
+  }
+
+  /** Runs one check at a time for a follower. After a storage error, the next probe asks again. */
+  async #check(follower: Follower, check: () => Promise<void>): Promise<void> {
+    if (follower.isChecking) return;
     follower.isChecking = true;
     try {
-      const verdict = await this.#setup.store.expireBelow(this.#shard, base);
-      if (verdict === "undecided" || follower.lacksHead === (verdict === "needed")) return;
-      follower.lacksHead = verdict === "needed";
-      this.#onProgress();
+      await check();
     } catch (error) {
-      // The next probe asks again.
       if (!(error instanceof StorageError)) throw error;
     } finally {
       follower.isChecking = false;
     }
+  }
+
+  /** The highest base that this leader or an earlier one is known to have decided. */
+  get #certainBase(): number {
+    return Math.max(this.#log.leaderBase, this.#decided);
   }
 
   get #log(): SegmentLog {
@@ -192,7 +221,7 @@ export class StreamBase implements RetentionLeader {
     const hasBase = (node: string): boolean =>
       (this.#followers.get(node)?.base ?? 0) >= this.#decided;
     if (this.#leader.set.isQuorum && !this.#isMajority(hasBase)) return;
-    this.#log.leaderBase = this.#decided;
+    this.#log.leaderBase = this.#certainBase;
     this.#sharing.resolve();
     this.#sharing = null;
   }

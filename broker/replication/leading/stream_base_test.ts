@@ -128,6 +128,17 @@ Deno.test("a replica that lacks retained records is reported, and copied again",
   assertEquals(b.done.filter((step) => step === "set aside").length, 1);
 });
 
+Deno.test("a leader's own lack of records spreads only if its limit accounts for it", async () => {
+  const { pass, a, b } = await filled();
+  await logOf(a).trimBefore(2);
+  for (const maxBytes of [Infinity, 4000, 1200]) {
+    a.store.setRetention("streams", SHARD, { maxBytes });
+    await pass();
+    await retain(b, 1);
+    assertEquals(basesOf(a, b), [2, maxBytes === 1200 ? 2 : 0]);
+  }
+});
+
 Deno.test("the only voter applies its own limit", async () => {
   const { brokers, a } = await filled();
   await brokers.start("c", new SimulatedDisk());

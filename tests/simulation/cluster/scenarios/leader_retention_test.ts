@@ -203,6 +203,27 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
+  "a follower that missed a removal makes it after all brokers have restarted": {
+    profile: { segmentBytes },
+    async run(cluster) {
+      const retention = { max_age_seconds: 200 };
+      const [leader, follower, other] = await create(cluster, "stream", "mail", { retention });
+      await using client = await cluster.connect();
+      await client.stream("mail").publish("SECRET");
+      await sleep(100_000);
+      await client.stream("mail").publish("young");
+      await sleep(1000);
+      await follower.stop();
+      await poll(() => !holds(leader, "SECRET"), { deadlineMs: 200_000, everyMs: 1000 });
+      for (const broker of [leader, other]) broker.kill();
+      for (const broker of [leader, other]) broker.start();
+      await sleep(10_000);
+      follower.start();
+      await sleep(30_000);
+      assertEquals([holds(follower, "SECRET"), holds(follower, "young")], [false, true]);
+    },
+  },
+
   "a new size limit frees a follower that has everything in one segment": {
     profile: { segmentBytes },
     async run(cluster) {
