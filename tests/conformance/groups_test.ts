@@ -79,6 +79,7 @@ test("every group request works, and its state survives a restart", async (broke
       in_flight: 2,
       owed: 1,
       dead_letters: 1,
+      claims: "leader",
     });
     assertEquals(await ask(stream, "ack", { offset: 5 }), "invalid_request fatal");
     assertEquals(await ask(stream, "poll"), "1=b#2");

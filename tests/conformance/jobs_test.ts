@@ -24,7 +24,7 @@ Deno.test("group_configure makes claims survive a restart", async () => {
     const answer = await raw.ask("group_configure", fields);
     assertEquals(answer, { type: "group_configured", claims: "durable" });
     assertEquals((await raw.ask("group_describe", { group: "durable" })).claims, "durable");
-    assertEquals((await raw.ask("group_describe", { group: "default" })).claims, undefined);
+    assertEquals((await raw.ask("group_describe", { group: "default" })).claims, "leader");
   }
   await broker.kill();
   await broker.restart();

@@ -157,6 +157,8 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 1010, shard: orders, log: "cache" },
   { kind: 1011, end: 102, commit: 101, lastGeneration: 7 },
   { kind: 1012, shard: orders, log: "cache" },
+  { kind: 1013, shard: orders, log: "stream" },
+  { kind: 1014, end: 102, commit: 101, lastGeneration: 7, base: 60, leaderBase: 64 },
 ];
 
 Deno.test("every test vector in the specification has an expected message", () => {

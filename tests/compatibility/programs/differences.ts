@@ -12,4 +12,10 @@ export interface Difference {
   readonly why: string;
 }
 
-export const DIFFERENCES: readonly Difference[] = [];
+export const DIFFERENCES: readonly Difference[] = [
+  "every group request works, and its state survives a restart",
+  "group_configure makes claims survive a restart",
+].map((test) => ({
+  test,
+  why: "It expects `group_info` without `claims`, which upstream's clients of 0.8 require.",
+}));
