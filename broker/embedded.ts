@@ -128,6 +128,7 @@ const ON_STREAM = { "group.consume": "stream.subscribe", "group.manage": "stream
 const BROADER: Readonly<Record<string, string>> = {
   "stream.read": "stream.subscribe",
   "stream.append": "stream.publish",
+  "stream.create": "stream.manage",
 };
 
 /** `grants`, with defaults for the methods that it lacks. */
@@ -152,6 +153,7 @@ export function allGrants(grants: Grants): AllGrants {
     keysOf: (action, cache) => grants.keysOf?.(action, cache) ?? [],
     subjectsOf: (action, stream) => grants.subjectsOf?.(action, stream) ?? [],
     filtersOf: (action, stream) => grants.filtersOf?.(action, stream) ?? [],
+    onlyCreates: (stream) => grants.onlyCreates?.(stream) ?? false,
     sees: (kind, name) => grants.sees?.(kind, name) ?? true,
   };
 }

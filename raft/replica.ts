@@ -295,13 +295,15 @@ export class Replica {
     });
   }
 
-  /** On the leader, raises the group's compatibility level to the highest that all support. */
+  /** On the leader, raises the group's level as far as all members and the state allow. */
   #raiseLevel(): void {
     const { core } = this;
     if (core.role !== "leader" || core.commonLevel <= this.#state.level) return;
-    if (core.applicable !== core.state.log.last) return;
+    // A state that is still being replayed could allow a level that the current one does not.
+    if (this.#applied !== core.state.log.last) return;
+    const level = Math.min(core.commonLevel, this.#state.maxLevel);
+    if (level <= this.#state.level) return;
     const client = { member: 0, start: 0, born: 0 };
-    const level = core.commonLevel;
     const command = new Uint8Array(0);
     core.propose(
       sealEnvelope({ kind: "raise_level", level, client, sequence: 0, done: 0, nowMs: 0, command }),

@@ -347,6 +347,34 @@ Deno.test("replica: a command is refused until all members support its compatibi
   assertEquals(answerOf(group.propose(1, sealed(INCREMENT))), { value: "1" });
 });
 
+Deno.test("replica: the level rises no higher than the state machine allows", () => {
+  const held = machines(3).map((machine) => Object.assign(machine, { maxGroupLevel: 1 }));
+  const group = new ReplicaGroup(held, NEVER);
+  group.elect(1);
+  for (let beat = 0; beat < 3; beat++) group.wait();
+  assertEquals(group.propose(1, sealed(INCREMENT)), "upgrade_in_progress");
+  for (const machine of held) machine.maxGroupLevel = 2;
+  for (let beat = 0; beat < 3; beat++) group.wait();
+  assertEquals(answerOf(group.propose(1, sealed(INCREMENT))), { value: "1" });
+});
+
+Deno.test("replica: a leader that is still replaying its log does not raise the level", () => {
+  const group = new ReplicaGroup([new KeyValueMachine(1)], NEVER);
+  group.elect(1);
+  const count = 3000;
+  for (let sequence = 1; sequence <= count; sequence++) {
+    const key = sequence === count ? "held" : "other";
+    group.propose(1, sealed(put(key, "x"), { sequence, done: sequence - 1 }));
+  }
+  group.stop(1);
+  const upgraded = new KeyValueMachine(2);
+  const get = () => upgraded.get("held") === null ? 2 : 1;
+  group.start(1, Object.defineProperty(upgraded, "maxGroupLevel", { get }));
+  const replica = group.elect(1);
+  for (let beat = 0; beat < 10; beat++) group.wait();
+  assertEquals([upgraded.get("held"), replica.level], ["x", 1]);
+});
+
 Deno.test("replica: after `everyBytes` of entries, a snapshot replaces the whole Raft log", () => {
   const policy = { everyEntries: Infinity, everyBytes: 1000, keptEntries: 5 };
   const group = new ReplicaGroup(machines(1), policy);

@@ -99,6 +99,8 @@ export interface Grants {
   subjectsOf?(action: "stream.read" | "stream.append", stream: string): readonly string[];
   /** The subject filters of `stream` within which `action` is granted. */
   filtersOf?(action: "stream.read" | "stream.append", stream: string): readonly string[];
+  /** Whether `stream.create` is the only action that is allowed on a stream (`t1/ns/jobs`). */
+  onlyCreates?(stream: string): boolean;
   /**
    * Whether any action is allowed on a stream (`t1/ns/jobs`) or a cache, or on a part of it. If
    * none is, the client must not learn that the resource exists (spec/auth.md §9.2).

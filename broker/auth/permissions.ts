@@ -111,7 +111,16 @@ export class TokenGrants implements Grants {
   }
 
   sees(kind: "stream" | "cache", name: string): boolean {
-    for (const patterns of this.#patterns.values()) {
+    return this.#sees(kind, name, null);
+  }
+
+  onlyCreates(stream: string): boolean {
+    return this.sees("stream", stream) && !this.#sees("stream", stream, "stream.create");
+  }
+
+  #sees(kind: "stream" | "cache", name: string, ignoredAction: string | null): boolean {
+    for (const [action, patterns] of this.#patterns) {
+      if (action === ignoredAction) continue;
       if (patterns.matches(`${kind}:${name}`)) return true;
       if (patterns.keys.has(`${kind}:${name}`)) return true;
       if (patterns.filters.has(`${kind}:${name}`)) return true;

@@ -64,8 +64,15 @@ class Refused extends Error {
   }
 }
 
-/** Whether a broker token allows `stream.manage` on a stream. */
-export type ManagesStream = (token: string, scope: Scope, stream: string) => Promise<boolean>;
+/** A request that a broker token may make, and the permission that it needs on `name`. */
+export interface Change extends Scope {
+  readonly action: "stream.create" | "stream.manage" | "cache.create";
+  readonly kind: "stream" | "cache";
+  readonly name: string;
+}
+
+/** Whether a broker token allows a change. */
+export type AllowsChange = (token: string, change: Change) => Promise<boolean>;
 
 /**
  * The request handler. `isOperator` checks a bearer token, and `isDeveloper` whether it is a broker
@@ -75,7 +82,7 @@ export function adminApi(
   catalog: DevCatalog,
   isOperator: (token: string) => Promise<boolean>,
   mint: MintToken,
-  managesStream: ManagesStream,
+  allowsChange: AllowsChange,
   isDeveloper: (token: string) => Promise<boolean>,
 ): (request: Request) => Promise<Response> {
   return async (request) => {
@@ -88,20 +95,21 @@ export function adminApi(
         checkJson(bytes);
         return JSON.parse(new TextDecoder().decode(bytes));
       }).catch(() => null);
-      const topic = changedStream(request, body);
+      const change = changeOf(request, body);
       const posted = request.method === "POST" && new URL(request.url).pathname;
       const isForUser = posted === `/v1/tenants/${TENANT}/token/user`;
       // The HTTP API sends these for a caller that has only the development token.
       const isForApplication = isForUser || (posted && FOR_APPLICATION.test(posted));
       const isAllowed = await isOperator(token) ||
-        (topic && await managesStream(token, ...topic)) ||
+        (change && await allowsChange(token, change)) ||
         (isForApplication && await isDeveloper(token));
       if (!isAllowed) {
         throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");
       }
       if (isForUser) return await userToken(body, mint);
       const task = () => answer(catalog, request, body);
-      return await (posted && topic ? catalog.inSharedTurn(topic[1], task) : catalog.inTurn(task));
+      if (change?.action === "stream.create") return await catalog.inSharedTurn(change.name, task);
+      return await catalog.inTurn(task);
     } catch (error) {
       const { status, code, message } = refusalOf(error);
       return Response.json({ code, message, request_id: null }, { status });
@@ -109,14 +117,18 @@ export function adminApi(
   };
 }
 
-/** The stream that a request creates, updates or deletes, as the Kafka listener does. */
-function changedStream({ method, url }: Request, body: unknown): [Scope, string] | null {
-  const { tenant, namespace, kind, name } = ROUTE.exec(url)?.pathname.groups ?? {};
-  if (tenant === undefined || namespace === undefined || kind !== "streams") return null;
-  const created = z.object({ stream: z.string() }).safeParse(body).data?.stream;
-  const isCreation = method === "POST" && name === undefined;
-  const stream = isCreation ? created : ["PATCH", "DELETE"].includes(method) ? name : undefined;
-  return stream === undefined ? null : [{ tenant, namespace }, stream];
+/** What a request changes, if the Kafka listener or the HTTP API may send it for a caller. */
+function changeOf({ method, url }: Request, body: unknown): Change | null {
+  const { tenant, namespace, kind: list, name } = ROUTE.exec(url)?.pathname.groups ?? {};
+  if (tenant === undefined || namespace === undefined || list === undefined) return null;
+  const kind = list === "streams" ? "stream" : "cache";
+  if (method === "POST" && name === undefined) {
+    const created = z.object({ [kind]: z.string() }).safeParse(body).data?.[kind];
+    if (created === undefined) return null;
+    return { tenant, namespace, action: `${kind}.create`, kind, name: created };
+  }
+  if (kind === "cache" || name === undefined || !["PATCH", "DELETE"].includes(method)) return null;
+  return { tenant, namespace, action: "stream.manage", kind, name };
 }
 
 /** Mints a user token, as a control plane would for a caller with full access to the tenant. */

@@ -8,7 +8,7 @@ import { join } from "@std/path";
 import { objectPath } from "../auth/object_path.ts";
 import { grantsFrom } from "../auth/permissions.ts";
 import { adminApi } from "./admin_api.ts";
-import type { ManagesStream } from "./admin_api.ts";
+import type { AllowsChange } from "./admin_api.ts";
 import type { DevCatalog } from "./dev_catalog.ts";
 import { mintDevelopmentToken, writeWhole } from "./development_token.ts";
 import { nextLinkLine } from "./greeting.ts";
@@ -47,7 +47,7 @@ export async function serveAdmin(
     catalog,
     (token) => jwtVerify(token, keys, { audience: AUDIENCE }).then(() => true, () => false),
     (request) => mintDevelopmentToken(directory, request),
-    managesStreamBy(keys),
+    allowsChangeBy(keys),
     (token) => jwtVerify(token, keys, { audience: "felix-broker" }).then(isDeveloper, () => false),
   );
   const links: SignInLinks = new SignInLinks({
@@ -84,13 +84,13 @@ function isDeveloper({ payload: { tid, perms } }: JWTVerifyResult): boolean {
 }
 
 /** Checks broker tokens against the development keys. */
-export function managesStreamBy(keys: ReturnType<typeof createLocalJWKSet>): ManagesStream {
-  return async (token, { tenant, namespace }, stream) => {
+export function allowsChangeBy(keys: ReturnType<typeof createLocalJWKSet>): AllowsChange {
+  return async (token, { tenant, namespace, action, kind, name }) => {
     const verified = await jwtVerify(token, keys, { audience: "felix-broker" }).catch(() => null);
     const { tid, perms, sub: subject = "", exp: expiresAtSeconds = 0 } = verified?.payload ?? {};
     if (tid !== tenant || !Array.isArray(perms)) return false;
     const permissions = perms.map(String);
     const { grants } = grantsFrom({ tenant, subject, expiresAtSeconds, permissions });
-    return grants.allows("stream.manage", `stream:${objectPath(tenant, namespace, stream)}`);
+    return grants.allows(action, `${kind}:${objectPath(tenant, namespace, name)}`);
   };
 }

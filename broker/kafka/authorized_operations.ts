@@ -18,8 +18,9 @@ const IDEMPOTENT_WRITE = 1 << 12;
 export function topicOperations({ caller }: Call, topic: string): number {
   const given = (action: string, operations: number) =>
     caller.grants.allows(action, `stream:${pathOf(caller, topic)}`) ? operations : 0;
+  if (caller.grants.onlyCreates?.(pathOf(caller, topic))) return DESCRIBE | CREATE;
   return DESCRIBE | DESCRIBE_CONFIGS | given("stream.read", READ) | given("stream.append", WRITE) |
-    given("stream.manage", CREATE | DELETE | ALTER | ALTER_CONFIGS);
+    given("stream.create", CREATE) | given("stream.manage", DELETE | ALTER | ALTER_CONFIGS);
 }
 
 /** The operations on a group that the caller may describe. */

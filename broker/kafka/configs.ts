@@ -11,7 +11,7 @@ import { type Call, type Failure, failure } from "./call.ts";
 import { boundOf, type TopicSettings } from "./topic_admin.ts";
 import { canonical, type Configs, DEFAULTS } from "./topic_configs.ts";
 import { policyOf } from "./topic_streams.ts";
-import { ANY_ACTION, findTopic } from "./topics.ts";
+import { ANY_BUT_CREATE, findTopic } from "./topics.ts";
 
 /** The types of resource that have a configuration. */
 export const RESOURCE = { topic: 2, broker: 4 } as const;
@@ -76,7 +76,7 @@ export function describeConfigs(
     ({ resourceType, resourceName, configurationKeys }) => {
       const resource = { resourceType, resourceName };
       const isTopic = resourceType === RESOURCE.topic;
-      const topic = isTopic ? findTopic(call, ANY_ACTION, resourceName) : null;
+      const topic = isTopic ? findTopic(call, ANY_BUT_CREATE, resourceName) : null;
       if (topic !== null && "errorCode" in topic) return { ...resource, ...topic };
       // The empty name stands for the defaults of all brokers.
       const isBroker = resourceType === RESOURCE.broker && ["", ...ids].includes(resourceName);

@@ -13,7 +13,7 @@ import type { Call } from "./call.ts";
 import type { Partition } from "./partition.ts";
 import { failureOf } from "./produce.ts";
 import { policyOf } from "./topic_streams.ts";
-import { ANY_ACTION, findPartition, findTopic, topicRefusal, topicsOf } from "./topics.ts";
+import { ANY_BUT_CREATE, findPartition, findTopic, topicRefusal, topicsOf } from "./topics.ts";
 
 const HIGH_WATERMARK = -1;
 /** Stands for the data directory, whose path and volume are not a tenant's concern. */
@@ -83,7 +83,9 @@ export function describeLogDirs(
   const wanted = request.topics && Map.groupBy(request.topics, ({ topic }) => topic);
   const topics = topicsOf(broker, caller).flatMap(({ definition, shards }) => {
     const name = definition.stream;
-    if (wanted?.has(name) === false || topicRefusal(caller, ANY_ACTION, name) !== null) return [];
+    if (wanted?.has(name) === false || topicRefusal(caller, ANY_BUT_CREATE, name) !== null) {
+      return [];
+    }
     const named = wanted && new Set(wanted.get(name)!.flatMap(({ partitions }) => partitions));
     const partitions = shards.filter(({ index }) => named?.has(index) ?? true).flatMap(
       ({ index }) => {

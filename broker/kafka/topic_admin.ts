@@ -9,7 +9,7 @@ import type { BrokerSettings } from "../config/settings.ts";
 /**
  * The caller's token, or a function that fetches it. A control plane accepts only the audience
  * `felix-controlplane`, so exchange the caller's credential for that. `felix dev --kafka`, with or
- * without `--cluster`, also accepts a broker token with `stream.manage`.
+ * without `--cluster`, also accepts a broker token with the permission for the change.
  */
 export type AdminToken = string | (() => Promise<string>);
 

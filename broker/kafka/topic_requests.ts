@@ -129,7 +129,7 @@ export async function createOnFirstUse(names: Set<string>, call: Call): Promise<
 function planOf(wanted: Wanted, { kafka: { broker }, caller }: Call): NewTopic | Failure {
   const { name, numPartitions, replicationFactor, assignments } = wanted;
   const { tenant, namespace } = caller;
-  const refusal = topicRefusal(caller, "stream.manage", name);
+  const refusal = topicRefusal(caller, "stream.create", name);
   if (refusal !== null) return refusal;
   if (broker.catalog.streams.find(tenant, namespace, name) !== undefined) {
     return failure(ErrorCode.TOPIC_ALREADY_EXISTS, `topic ${name} exists`);

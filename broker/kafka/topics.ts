@@ -14,13 +14,18 @@ import { streamOf } from "./topic_streams.ts";
 /** Stands for any permission on a stream or one of its groups. */
 export const ANY_ACTION = "any action";
 
+/** Stands for any such permission except `stream.create`, which reveals no settings or sizes. */
+export const ANY_BUT_CREATE = "an action other than stream.create";
+
 /** The permission that a request needs on a topic. */
 export type TopicAction =
   | "stream.append"
   | "stream.read"
   | "stream.trim"
+  | "stream.create"
   | "stream.manage"
-  | typeof ANY_ACTION;
+  | typeof ANY_ACTION
+  | typeof ANY_BUT_CREATE;
 
 /** This broker does not lead the partition. */
 export const NOT_LEADER: Failure = failure(
@@ -45,11 +50,14 @@ export function topicRefusal(caller: Caller, action: TopicAction, name: string):
     return failure(ErrorCode.INVALID_TOPIC_EXCEPTION, `a topic name has ${STREAM_NAME.rule}`);
   }
   const path = pathOf(caller, name);
-  const isAllowed = action === ANY_ACTION
-    ? caller.grants.sees("stream", path)
-    : caller.grants.allows(action, `stream:${path}`);
-  if (isAllowed) return null;
+  if (isAllowed(caller, action, path)) return null;
   return failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED, `needs ${action} on stream:${path}`);
+}
+
+function isAllowed({ grants }: Caller, action: TopicAction, path: string): boolean {
+  if (action === ANY_ACTION) return grants.sees("stream", path);
+  if (action === ANY_BUT_CREATE) return grants.sees("stream", path) && !grants.onlyCreates?.(path);
+  return grants.allows(action, `stream:${path}`);
 }
 
 /** The topics of a caller's namespace, whatever its permissions. */

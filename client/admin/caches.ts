@@ -66,7 +66,7 @@ export interface CacheInfo {
   readonly incarnation?: bigint;
 }
 
-/** Caches of the client's namespace. Needs `cache.manage` over them. */
+/** Caches of the client's namespace. Needs `cache.manage`; `create` only `cache.create`. */
 export interface Caches {
   /** Lists the caches that the token may manage, sorted by name. */
   list(): AsyncIterable<CacheInfo>;

@@ -110,7 +110,7 @@ export interface StreamInfo {
   readonly incarnation?: bigint;
 }
 
-/** Streams of the client's namespace. Needs `stream.manage` over them. */
+/** Streams of the client's namespace. Needs `stream.manage`; `create` only `stream.create`. */
 export interface Streams {
   /** Lists the streams that the token may manage, sorted by name. */
   list(): AsyncIterable<StreamInfo>;

@@ -1,6 +1,6 @@
 // `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
 // brokers serve it (spec/client.md §19). An existing stream or cache is left unchanged, and no
-// manage permission is needed; if a handle asked for another shard count, the client warns.
+// create permission is needed; if a handle asked for another shard count, the client warns.
 
 import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";

@@ -28,6 +28,12 @@ export const SEEN_WITH = {
   cache: ["cache.manage", "cache.read"],
 } as const satisfies Record<string, readonly Action[]>;
 
+/** The actions that let a caller create a stream or cache. */
+export const CREATED_WITH = {
+  stream: ["stream.create", "stream.manage"],
+  cache: ["cache.create", "cache.manage"],
+} as const satisfies Record<string, readonly Action[]>;
+
 export function authorization(request: Context): string | null {
   return request.req.header("authorization") ?? null;
 }
@@ -39,6 +45,16 @@ export function demand(request: Context<ApiVariables>, action: Action, object: R
   requirePermission(request.get("caller").permissions, action, object);
 }
 
+/** Requires one of `actions` on `object`; a refusal names the first. @throws {Refused} */
+export function demandAny(
+  request: Context<ApiVariables>,
+  actions: readonly Action[],
+  object: RbacObject,
+): void {
+  const { permissions } = request.get("caller");
+  demand(request, actions.find((each) => allows(permissions, each, object)) ?? actions[0]!, object);
+}
+
 /** Requires one of the actions on the object in the path, with a token of its tenant. */
 export function overPath(
   needed: Action | readonly Action[],
@@ -48,12 +64,7 @@ export function overPath(
   return ofTenant((request) => {
     const names = NAMES[kind].map((name) => request.req.param(name)!);
     const object = tenantObject(kind, request.req.param("tenant")!, ...names);
-    const { permissions } = request.get("caller");
-    demand(
-      request,
-      actions.find((each) => allows(permissions, each, object)) ?? actions[0]!,
-      object,
-    );
+    demandAny(request, actions, object);
   });
 }
 

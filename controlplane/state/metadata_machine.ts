@@ -6,6 +6,7 @@ import { applyAuth } from "./commands/auth_commands.ts";
 import { applyBootstrap } from "./commands/bootstrap_command.ts";
 import { applyCatalog } from "./commands/catalog_commands.ts";
 import type { Command, Moment } from "./command.ts";
+import { allowsCreateActions } from "./command_level.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";
 import { applyCredential } from "./commands/credential_commands.ts";
@@ -88,12 +89,18 @@ export class MetadataMachine implements StateMachine {
    * incarnations. 3: a tenant can be reinitialized until an administrator has had a token. 4:
    * policies may name keys of a cache. 5: credentials and cluster-wide settings. 6: restores; the
    * last administrator cannot be deleted; name-prefix, read-only and append-only permissions;
-   * revocations. 7: Kafka broker ids, hidden caches and cleanup policies.
+   * revocations. 7: Kafka broker ids, hidden caches and cleanup policies. 8: credentials with
+   * create-only permissions.
    */
-  readonly level = 7;
+  readonly level = 8;
   /** The applied state. Restoring a snapshot replaces the object. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();
+
+  /** Holds an upgraded group at the level of release 0.11.0 while it may still go back. */
+  get maxGroupLevel(): number {
+    return allowsCreateActions(this.state) ? 8 : 7;
+  }
 
   apply(command: Uint8Array, context: CommandContext): Uint8Array {
     const answer = new TextEncoder().encode(JSON.stringify(this.#answer(command, context)));

@@ -1,6 +1,7 @@
 // Creating, configuring, counting and pausing a queue (spec/http.md §6.2).
 
 import type { QueueSettings } from "@felix/client";
+import { AuthError } from "@felix/client/errors";
 import { limitsOf } from "@felix/client/internal";
 import { z } from "zod";
 import { json, NO_CONTENT } from "../reply.ts";
@@ -56,7 +57,13 @@ const put = route({
       await ensureResource({ client, felix }, "stream", params["queue"]!, shards);
     }
     const queue = client.queue(params["queue"]!, { namespace: felix.name, group, create: true });
-    return json(200, settingsOf(await queue.configure(change as object).catch(explainRefusal)));
+    const inForce = await queue.configure(change as object).catch((error) => {
+      // A request that changes no setting needs only the permission to read them.
+      const isRead = Object.keys(change).length === 0 && error instanceof AuthError;
+      if (!isRead) throw error;
+      return queue.settings();
+    }).catch(explainRefusal);
+    return json(200, settingsOf(inForce));
   },
 });
 

@@ -31,6 +31,11 @@ export class ReplicatedState {
     this.#machine = machine;
   }
 
+  /** The highest level to which the applied state lets the group rise. */
+  get maxLevel(): number {
+    return this.#machine.maxGroupLevel ?? this.#machine.level;
+  }
+
   /** Applies the command in `data`; returns `null`, changing nothing, if it needs a newer build. */
   apply(data: Uint8Array, index: number): Remembered | null {
     const { kind, level, client, sequence, done, nowMs, command } = openEnvelope(data);

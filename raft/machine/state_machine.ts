@@ -18,6 +18,11 @@ export interface CommandContext {
 export interface StateMachine {
   /** The highest compatibility level that this build supports, 1 or more (spec/raft.md §9.5). */
   readonly level: number;
+  /**
+   * The highest level to which a leader may raise the group in the current state. A lower value
+   * than `level` lets the members go back to an older build. Default: `level`.
+   */
+  readonly maxGroupLevel?: number;
   /** Applies a command and returns its response, which may be a rejection. Never throws. */
   apply(command: Uint8Array, context: CommandContext): Uint8Array;
   /**

@@ -20,14 +20,16 @@ export const BROKER_ACTIONS = [
 ] as const;
 
 /**
- * Every action that a broker checks: `BROKER_ACTIONS`, which is public API, plus the read-only and
- * append-only actions.
+ * Every action that a broker checks: `BROKER_ACTIONS`, which is public API, plus the read-only,
+ * append-only and create-only actions.
  */
 export const ALL_BROKER_ACTIONS = [
   ...BROKER_ACTIONS,
   "stream.read",
   "stream.append",
   "group.read",
+  "stream.create",
+  "cache.create",
 ] as const;
 
 /** Maps an action to the broader action that implies it. */
@@ -37,6 +39,8 @@ export const IMPLIED_ACTIONS = {
   "stream.trim": "stream.manage",
   "stream.read": "stream.subscribe",
   "stream.append": "stream.publish",
+  "stream.create": "stream.manage",
+  "cache.create": "cache.manage",
 } as const;
 
 /** Lets its bearer inspect every tenant's shards. Brokers match this exact string. */

@@ -17,8 +17,8 @@ Deno.test("a cluster set up as in docs/cluster.md loses no record if a machine d
   assertEquals(refused.code, "forbidden");
   await machines.shell.type(
     `felix --context prod/admin credential create app \\
-       --allow stream.manage,stream.publish,stream.subscribe:mail \\
-       --allow cache.manage,cache.read,cache.write:hits`,
+       --allow stream.create,stream.publish,stream.subscribe:mail \\
+       --allow cache.create,cache.read,cache.write:hits`,
   );
   await using app = await connectAs("app.credentials");
   const mail = app.queue<number, number>("mail", { create: true });
@@ -28,6 +28,12 @@ Deno.test("a cluster set up as in docs/cluster.md loses no record if a machine d
     everyMs: 500,
   });
   assertEquals(await app.counters("hits", { create: true }).add("home", 1), 1n);
+  const asApp = (line: string) =>
+    machines.shell.type(`felix --credentials app.credentials.json ${line}`);
+  await asApp("queue create mail");
+  for (const line of ["stream delete mail --yes", "cache delete hits --yes"]) {
+    await assertRejects(() => asApp(line), Error, "does not allow");
+  }
 });
 
 Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once", async () => {

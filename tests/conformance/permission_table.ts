@@ -41,10 +41,11 @@ export const PERMISSIONS: readonly PermissionRow[] = [
   },
   { needs: ["stream.subscribe"], allows: {}, implies: ["stream.read", "group.consume"] },
   { needs: ["stream.trim"], allows: { "trim a stream": "trim_before" } },
+  { needs: ["stream.create"], allows: { "create streams and queues": NO_REQUEST } },
   {
     needs: ["stream.manage"],
-    allows: { "create, update and delete streams": NO_REQUEST },
-    implies: ["stream.trim", "group.manage"],
+    allows: { "update and delete streams": NO_REQUEST },
+    implies: ["stream.create", "stream.trim", "group.manage"],
   },
   {
     needs: ["group.read"],
@@ -105,7 +106,12 @@ export const PERMISSIONS: readonly PermissionRow[] = [
       "add to and delete counters": "counter_add deno.counter_add_expiring deno.counter_delete",
     },
   },
-  { needs: ["cache.manage"], allows: { "create, update and delete caches": NO_REQUEST } },
+  { needs: ["cache.create"], allows: { "create caches": NO_REQUEST } },
+  {
+    needs: ["cache.manage"],
+    allows: { "update and delete caches": NO_REQUEST },
+    implies: ["cache.create"],
+  },
   {
     needs: ["node.view"],
     allows: { "inspect the cluster": "deno.broker_stats shard_inspect subscriptions_list" },

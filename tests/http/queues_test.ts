@@ -221,6 +221,19 @@ Deno.test("a cluster creates queues and tokens only as the caller's credential m
   const manager = await server.asNew("manager", "--allow stream.manage:other");
   assertEquals(codeOf(await manager("PUT queues/other")), "200");
 
+  const narrow = await server.asNew(
+    "narrow",
+    "--allow 'stream.create,cache.create,group.read:own*'",
+  );
+  for (const path of ["streams/own", "caches/own", "queues/own-jobs"]) {
+    assertEquals([codeOf(await narrow(`PUT ${path}`)), codeOf(await narrow(`PUT ${path}`))], [
+      "200",
+      "200",
+    ]);
+  }
+  assertEquals(codeOf(await narrow("PUT queues/own-jobs", { concurrency: 1 })), "403 forbidden");
+  assertEquals(codeOf(await narrow("GET streams/own/records")), "403 forbidden");
+
   await machines.felix("stream delete mail --yes");
   await poll(async () => (await api("GET queues/mail")).status === 404);
   assertEquals(codeOf(await api("PUT queues/mail")), "200", "a deleted queue is created again");

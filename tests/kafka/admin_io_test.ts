@@ -40,6 +40,30 @@ Deno.test("Kafka's administration requests", async (test) => {
     );
   });
 
+  await test.step("stream.create creates topics, and does nothing else", async () => {
+    await using creator = await KafkaClient.connect(broker.kafka);
+    const token = await broker.mintToken(["stream.create:stream:t1/default/own*"]);
+    await creator.login(broker.tenant, token);
+    const createAs = async (name: string) => {
+      const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
+      return (await creator.ask("CreateTopics", { topics, timeoutMs: 10_000 })).topics[0]!
+        .errorCode;
+    };
+    assertEquals(await createAs("own"), ErrorCode.NONE);
+    assertEquals(await createAs("own"), ErrorCode.TOPIC_ALREADY_EXISTS);
+    assertEquals(await createAs("limited"), denied);
+    const firstUse = { topics: [{ name: "own-too" }], allowAutoTopicCreation: true };
+    assertEquals((await creator.ask("Metadata", firstUse)).topics[0]!.errorCode, ErrorCode.NONE);
+    assertEquals(await alter("own", "retention.ms", "1", creator), denied);
+    const deleted = await creator.ask("DeleteTopics", { topics: [{ name: "own" }] });
+    assertEquals(deleted.responses[0]!.errorCode, denied);
+    const resources = [{ resourceType: 2, resourceName: "own" }];
+    const described = await creator.ask("DescribeConfigs", { resources });
+    assertEquals(described.results[0]!.errorCode, denied);
+    const { results } = await creator.ask("DescribeLogDirs", { topics: null });
+    assertEquals(results.flatMap(({ topics }) => topics), []);
+  });
+
   await test.step("a list keeps its repeated items, and loses them one at a time", async () => {
     const name = "leader.replication.throttled.replicas";
     const topic = { resourceType: 2, resourceName: "listed" };

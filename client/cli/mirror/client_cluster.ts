@@ -42,10 +42,12 @@ export function clusterOf(client: FelixClient): MirrorCluster {
 /** The control plane's refusal to create something names neither it nor the cluster. */
 function explainCreation(kind: "stream" | "cache", name: string): (error: unknown) => never {
   return (error) => {
-    const isRefused = error instanceof FelixError && error.message.includes(`${kind}.manage`);
+    // A control plane before 0.12.0 asks for the broader action.
+    const isRefused = error instanceof FelixError &&
+      ["create", "manage"].some((verb) => error.message.includes(`allow ${kind}.${verb}`));
     if (!isRefused) throw error;
     const message = `the target's cluster has no ${kind} ${name}; create it with ` +
-      `\`felix ${kind} create\`, or give the target's credential ${kind}.manage`;
+      `\`felix ${kind} create\`, or give the target's credential ${kind}.create`;
     throw new AuthError("forbidden", { message, operation, cause: error });
   };
 }

@@ -36,7 +36,7 @@ function CacheList(): JSX.Element {
       <Heading title="Caches">
         <Action
           label="Create cache"
-          needs={[["cache.manage"]]}
+          needs={[["cache.create"]]}
           title="Create a cache"
           tone="primary"
           fields={{

@@ -8,6 +8,8 @@ const IMPLIED: Readonly<Record<string, string>> = {
   "group.consume": "stream.subscribe",
   "group.manage": "stream.manage",
   "stream.append": "stream.publish",
+  "stream.create": "stream.manage",
+  "cache.create": "cache.manage",
 };
 
 /** The permissions of each token. */
@@ -25,7 +27,7 @@ export function allows(
   place: { readonly tenant: string; readonly namespace: string },
   [action, name, part]: Need,
 ): boolean {
-  const isAdmin = /^(stream|cache|node|rbac\..*)\.manage$/.test(action);
+  const isAdmin = /^(stream|cache|node|rbac\..*)\.(manage|create)$/.test(action);
   const permissions = granted[isAdmin ? "felix-controlplane" : "felix-broker"];
   const patterns = permissions.flatMap((permission) => {
     const [, each, object] = /^(.*?):(.*)$/s.exec(permission) ?? [];

@@ -12,6 +12,10 @@ const CASES: readonly (readonly [permissions: string, Need, boolean])[] = [
   ["stream.manage:stream:t1/shop/room-*", ["stream.manage"], true],
   ["stream.manage:stream:t1/other/*", ["stream.manage"], false],
   ["tenant.manage:tenant:t1", ["cache.manage", "a"], true],
+  ["tenant.manage:tenant:t1", ["cache.create"], true],
+  ["stream.manage:stream:t1/shop/a", ["stream.create"], true],
+  ["cache.manage:cache:t1/shop/a", ["cache.create"], true],
+  ["stream.create:stream:t1/shop/a", ["stream.manage", "a"], false],
   ["tenant.manage:tenant:t1", ["node.manage", "n1"], false],
   ["stream.manage:stream:t1/shop/a", ["group.manage", "a", "g"], true],
   [

@@ -12,7 +12,7 @@ export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
   return (
     <Action
       label="Create stream"
-      needs={[["stream.manage"]]}
+      needs={[["stream.create"]]}
       title="Create a stream"
       tone="primary"
       fields={{

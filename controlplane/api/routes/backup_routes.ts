@@ -18,6 +18,7 @@ import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, IssuerBody, PolicyBody, Text } from "../auth_schemas.ts";
 import { ApiError } from "../errors.ts";
 import { overCluster } from "../guards.ts";
+import { checkCreateActions } from "./credential_routes.ts";
 import { awaitInitialBrokers } from "./resource_routes.ts";
 import { withDefaults } from "../resource_settings.ts";
 import { json, routesOf } from "../route.ts";
@@ -106,6 +107,7 @@ export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   }, async ({ body }) => {
     for (const entry of body.entries) {
       if (entry.type === "issuer") await providers.checkIssuer(entry.issuer);
+      if (entry.type === "credential") await checkCreateActions(store, entry.permissions);
     }
     const entries = body.entries.map((entry) =>
       entry.type === "tenant" ? { ...entry, signing_key: createSigningKey() } : entry

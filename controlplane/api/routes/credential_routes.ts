@@ -1,7 +1,7 @@
 // Credentials, and their exchange for tokens (spec/auth.md §15). Rule: a secret appears in one
 // response, the one that creates it; its hash appears in none.
 
-import { namesSubjects } from "@felix/service/internal";
+import { CREATE_ACTIONS_FEATURE, namesSubjects } from "@felix/service/internal";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { randomBytes } from "node:crypto";
@@ -20,6 +20,7 @@ import { hashSecret, isOneOfSecrets } from "../../auth/refresh_secret.ts";
 import { Refused } from "../../auth/refusal.ts";
 import type { Credential } from "../../model/records.ts";
 import { Name } from "../../model/schemas.ts";
+import { allowsCreateActions, hasCreateAction } from "../../state/command_level.ts";
 import { keyOf } from "../../state/table.ts";
 import { barrierWithin, StoreUnavailable } from "../../store/metadata_store.ts";
 import type { MetadataStore } from "../../store/metadata_store.ts";
@@ -109,6 +110,7 @@ function addWriting(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   }, async ({ body: { name, permissions }, caller, request }) => {
     request.set("object", name);
     checkPermissions(caller.tenant, permissions);
+    await checkCreateActions(store, permissions);
     return await issue((secret_hash) =>
       store.write({
         op: "create_credential",
@@ -210,6 +212,19 @@ function checkPermissions(tenant: string, permissions: readonly string[]): void 
     ? `write ACTION:OBJECT, as stream.publish:stream:${tenant}/default/orders`
     : `it starts with one of ${ACTIONS.join(", ")}`;
   throw new ApiError(400, "validation_error", `${wrong} is not a permission: ${advice}`);
+}
+
+/** Refuses a credential with a create-only action while the cluster may go back to 0.11.0. */
+export async function checkCreateActions(
+  store: MetadataStore,
+  permissions: readonly string[],
+): Promise<void> {
+  if (!hasCreateAction(permissions)) return;
+  await store.barrier();
+  if (allowsCreateActions(store.state)) return;
+  const message = "stream.create and cache.create are not enabled for credentials: " +
+    `run felix feature finalize ${CREATE_ACTIONS_FEATURE}`;
+  throw new ApiError(409, "not_finalized", message);
 }
 
 export function brokerAddresses({ state }: MetadataStore): string[] {

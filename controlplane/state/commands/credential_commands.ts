@@ -7,6 +7,7 @@ import { parseObject } from "../../auth/rbac_object.ts";
 import type { Credential } from "../../model/records.ts";
 import { keepAdministrator } from "../administrators.ts";
 import type { CredentialCommand, Moment, NewCredential } from "../command.ts";
+import { hasCreateAction } from "../command_level.ts";
 import { CommandRefused } from "../command_refused.ts";
 import type { Metadata } from "../metadata.ts";
 import { revoke, storeCredential } from "../revocations.ts";
@@ -28,7 +29,7 @@ export function applyCredential(
     if (!state.tenants.has(tenant_id)) {
       throw new CommandRefused("not_found", `there is no tenant ${tenant_id}`);
     }
-    requireScopes(command, command.permissions);
+    requireScopes(command, command.permissions, level);
     if (existing === undefined) return addCredential(state, command, nowMs);
     const advice = "rotate it for a new secret. For other permissions, create a credential with " +
       "another name, replace the program's file with the new one, and only then delete the old " +
@@ -38,7 +39,7 @@ export function applyCredential(
   if (existing === undefined) {
     throw new CommandRefused("not_found", `there is no credential ${name}`);
   }
-  requireScopes(command, existing.permissions);
+  requireScopes(command, existing.permissions, level);
   if (command.op === "delete_credential") {
     if (level >= 6) keepAdministrator(state, tenant_id, name);
     revoke(state, [existing], level);
@@ -79,9 +80,12 @@ export function addCredential(
 function requireScopes(
   { tenant_id, name, scopes }: CredentialCommand,
   permissions: readonly string[],
+  level: number,
 ): void {
   const objects = scopes.map(parseObject).filter((object) => object !== null);
-  if (coversCredential(objects, { tenant_id, permissions })) return;
+  // Below level 8 a member may not know the create-only actions, and then refuses the command.
+  const isKnown = level >= 8 || !hasCreateAction(permissions);
+  if (isKnown && coversCredential(objects, { tenant_id, permissions })) return;
   const needed = "rbac.policy.manage over everything that it allows";
   throw new CommandRefused("forbidden", `credential ${name} needs ${needed}`);
 }
