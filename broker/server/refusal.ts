@@ -24,6 +24,8 @@ export interface Refusal {
   readonly retry?: RetryClass;
   readonly reason?: string;
   readonly retryAfterMs?: number;
+  /** The limit that was exceeded. Only JSON errors carry it. */
+  readonly limitBytes?: number;
   /** The reason in `publish_refused`, for a client that supports it. */
   readonly refused?: RefusedReason;
   /** The shard's leader, for clients that follow redirects. */
@@ -133,6 +135,13 @@ export function forbidden(
   return { code: "forbidden", message: `forbidden: the token lacks ${permission}` };
 }
 
+/** The refusal of a frame whose header declares a payload above the limit (spec/wire.md §1.7). */
+export function frameTooLarge(limitBytes: number): Refusal {
+  const message = `the frame exceeds the broker's limit of ${limitBytes} bytes: ` +
+    "send less at once, or raise its FELIX_MAX_FRAME_BYTES";
+  return { code: "limit_exceeded", message, reason: "frame_too_large", limitBytes };
+}
+
 /** The `reason` of every quota refusal, including those for a principal's quota. */
 export const QUOTA_REASON = "tenant_quota";
 
@@ -193,15 +202,16 @@ export function retryOf(refusal: Refusal): RetryClass {
 }
 
 function codes(refusal: Refusal): Pick<ErrorMessage, "code" | "retry" | "detail"> {
-  const { reason, retryAfterMs } = refusal;
+  const { reason, retryAfterMs, limitBytes } = refusal;
   const detail = {
     ...(reason === undefined ? {} : { reason }),
     ...(retryAfterMs === undefined ? {} : { retry_after_ms: BigInt(retryAfterMs) }),
+    ...(limitBytes === undefined ? {} : { limit_bytes: BigInt(limitBytes) }),
   };
   return {
     code: refusal.code,
     retry: retryOf(refusal),
-    ...(reason === undefined && retryAfterMs === undefined ? {} : { detail }),
+    ...(Object.keys(detail).length === 0 ? {} : { detail }),
   };
 }
 

@@ -6,17 +6,25 @@ import { frame, json, publish, publishBody, uint, utf8 } from "./frames.ts";
 import { FULL_OFFER, NO_OFFER } from "./raw_client.ts";
 
 const topology = json({ type: "topology" });
+const oversize = frame(0, new Uint8Array(0), { length: 16 * 1024 * 1024 + 1 });
+const tooLarge = {
+  json: {
+    type: "error",
+    code: "limit_exceeded",
+    retry: "fatal",
+    detail: { reason: "frame_too_large", limit_bytes: 16 * 1024 * 1024 },
+  },
+};
 
 const headers: BadInputRow[] = [
   { name: "bad magic", send: frame(0, utf8("{}"), { magic: 0x464c5832 }) },
   { name: "bad version", send: frame(0, utf8("{}"), { version: 2 }) },
-  {
-    name: "oversize length, on the header alone",
-    send: frame(0, new Uint8Array(0), { length: 16 * 1024 * 1024 + 1 }),
-  },
+  { name: "oversize length, on the header alone", send: oversize, answer: tooLarge },
+  { name: "oversize length, without error codes", offer: NO_OFFER, send: oversize },
   {
     name: "maximum encodable length",
     send: frame(0, new Uint8Array(0), { length: 0xffff_ffff }),
+    answer: tooLarge,
   },
   { name: "bad magic before auth", offer: null, send: utf8("GET / HTTP/1.1\r\n\r\n") },
   {

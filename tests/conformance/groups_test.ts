@@ -2,11 +2,12 @@
 // kill (spec/wire.md §4.7, spec/semantics.md §8, §12).
 
 import { assert, assertEquals } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { SharedTest } from "../support/one_broker.ts";
 import { DevBroker } from "../support/servers.ts";
-import { concat, json } from "./frames.ts";
+import { concat, frame, json, readJson } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 import type { RawStream } from "./raw_client.ts";
 
@@ -57,6 +58,55 @@ async function ask(stream: RawStream, type: string, more: Message = {}): Promise
     return `${offset}=${atob(payload as string)}#${attempts}`;
   }).join(" ");
 }
+
+Deno.test("a group on an in-memory stream is refused, with advice", async () => {
+  const streams = [{ name: "scratch", durable: false }];
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  const poll = { type: "group_poll", ...scope, stream: "scratch", max_records: 1, wait_ms: 0 };
+  const { code, retry, message } = await stream.ask({ ...poll, request_id: 7 });
+  assertEquals([code, retry], ["invalid_request", "fatal"]);
+  assert(`${message}`.includes("create a durable stream"), `${message}`);
+});
+
+test("`claims` outlives `group_delete`, unless our client deletes the group", async (broker) => {
+  const withStream = async (use: (stream: RawStream) => Promise<void>) => {
+    await using connection = await RawConnection.connect(broker);
+    await use(await connection.stream());
+  };
+  const claims = async (stream: RawStream) => (await ask(stream, "describe") as Message)["claims"];
+  await withStream(async (stream) => {
+    await publish(stream, "a");
+    await ask(stream, "configure", { claims: "durable" });
+    assertEquals(await ask(stream, "poll"), "0=a#1");
+    await using client = await connectTo(broker);
+    await client.queue("events", { group: "g" }).pause();
+    assertEquals(await ask(stream, "delete"), { type: "group_deleted", existed: true });
+    assertEquals(await ask(stream, "delete"), { type: "group_deleted", existed: false });
+  });
+  await broker.kill();
+  await broker.restart();
+  await withStream(async (stream) => {
+    assertEquals(await claims(stream), "durable");
+    assertEquals(await ask(stream, "poll"), "0=a#1", "the pause and the claim are gone");
+    await using client = await connectTo(broker);
+    assertEquals(await client.group("events", "g").delete(), true);
+    assertEquals(await claims(stream), undefined);
+  });
+});
+
+test("the requests before an oversize frame are answered before its refusal", async (broker) => {
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  const { shard: _, group: __, ...names } = scope;
+  const record = { payloads: [btoa("a")], ack: "per_batch", request_id: 1 };
+  const oversize = frame(0, new Uint8Array(0), { length: 16 * 1024 * 1024 + 1 });
+  await stream.offer(concat(json({ type: "publish_batch", ...names, ...record }), oversize));
+  const answers = (await stream.rest()).map((each) => readJson(each) as Message);
+  assertEquals(answers.map(({ type, code }) => code ?? type), ["publish_ok", "limit_exceeded"]);
+});
 
 test("every group request works, and its state survives a restart", async (broker) => {
   {

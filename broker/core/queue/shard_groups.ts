@@ -238,12 +238,12 @@ export class ShardGroups {
     if (change.paused) await this.group(name).reservesEnded();
   }
 
-  /** Deletes a group with its settings; resolves to whether it existed. */
-  async delete(name: string): Promise<boolean> {
+  /** Deletes a group with its settings, see `ShardJobs.forget`; resolves to whether it existed. */
+  async delete(name: string, keepsClaims = false): Promise<boolean> {
     // Delete the group before its settings, or it could briefly deliver jobs without its limits.
     const existed = await this.group(name).delete();
     const wasConfigured = await this.configs.forget(name);
-    return await this.jobs.forget(name) || wasConfigured || existed;
+    return await this.jobs.forget(name, keepsClaims) || wasConfigured || existed;
   }
 
   /**

@@ -13,9 +13,15 @@ export interface Difference {
 }
 
 export const DIFFERENCES: readonly Difference[] = [
-  "every group request works, and its state survives a restart",
-  "group_configure makes claims survive a restart",
-].map((test) => ({
-  test,
-  why: "It expects `group_info` without `claims`, which upstream's clients of 0.8 require.",
-}));
+  ...[
+    "every group request works, and its state survives a restart",
+    "group_configure makes claims survive a restart",
+  ].map((test) => ({
+    test,
+    why: "It expects `group_info` without `claims`, which upstream's clients of 0.8 require.",
+  })),
+  {
+    test: "bad input on a bidirectional stream leaves the connection usable",
+    why: "It expects no response to an oversize frame, which now gets `limit_exceeded` first.",
+  },
+];
