@@ -10,7 +10,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "neededOf(voters.length + 1)",
     to: "neededOf(1)",
     profile: "partition",
-    seed: 7,
+    seed: 1,
   },
   {
     name: "a new leader keeps its own log, however short",
@@ -18,7 +18,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "furthest(logs)",
     to: "own",
     profile: "power",
-    seed: 2,
+    seed: 3,
   },
   {
     name: "the longest log wins an election, regardless of its generation",
@@ -41,7 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "return Math.floor(voters / 2) + 1;",
     to: "return Math.max(1, Math.floor(voters / 2));",
     profile: "power",
-    seed: 301,
+    seed: 294,
   },
   {
     name: "a follower does not compare records of older generations with the leader's",
@@ -64,7 +64,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "log.isSynced ? log.durable : log.tail",
     to: "log.tail",
     profile: "flicker",
-    seed: 84,
+    seed: 241,
   },
   {
     name: "a leader reuses its generation after a power loss",
@@ -72,7 +72,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "const led = accepted > 0 || leader !== null ? accepted : -1;",
     to: "const led = -1;",
     profile: "flicker",
-    seed: 65,
+    seed: 4,
   },
   {
     name: "a leader does not step down when it sees a newer generation",
@@ -101,14 +101,15 @@ export const MUTANTS: readonly Mutant[] = [
     from: "hold(isQuorum && followers.length > 0)",
     to: "hold(isQuorum && followers.length > 99)",
     profile: "retention",
-    seed: 1323,
+    seed: 53,
   },
   {
-    name: "a replica applies its own retention",
+    name: "a follower applies its own retention",
     file: "replica.ts",
     from: "logs.main.log.isReplica = this.#hasPeers;",
-    to: "logs.main.log.isReplica = false;",
+    to: "logs.main.log.isReplica = this.#isNamedLeader && this.#hasPeers;",
     profile: "everything",
+    seed: 3,
   },
   {
     name: "a leader deletes records before a majority has its base",
@@ -123,7 +124,7 @@ export const MUTANTS: readonly Mutant[] = [
     from: "promises: majorityOf(voters.length + 1), logs: 0",
     to: "promises: majorityOf(voters.length - 2), logs: 0",
     profile: "partition",
-    seed: 36,
+    seed: 10,
   },
   {
     name: "a follower keeps unverified records below the leader's start offset",

@@ -69,6 +69,8 @@ export class Retention {
     const { set } = leader!;
     const shownBase = log!.leader?.base ?? log!.base;
     const wantedFrom = Math.min(this.#firstUnexpired(serving), await floorIn(serving.journal));
+    // The only voter also removes records while no `Leader` serves it, which is not simulated.
+    if (!log!.isReplica) this.#removedBelow = Math.max(this.#removedBelow, shownBase);
     const allowedBelow = Math.max(this.#removedBelow, this.#wantedFrom, wantedFrom);
     this.#wantedFrom = wantedFrom;
     for (const id of [set.leader, ...set.followers].filter((id) => !set.learners.includes(id))) {
@@ -76,8 +78,7 @@ export class Retention {
       if (base <= allowedBelow) continue;
       throw new Violation(`${id} begins at ${base}, but ${set.leader} wants ${allowedBelow} on`);
     }
-    if (shownBase <= this.#removedBelow) return;
-    this.#removedBelow = shownBase;
+    this.#removedBelow = Math.max(this.#removedBelow, shownBase);
     this.#stamps = this.#stamps.filter(({ offset }) => offset >= shownBase);
   }
 
