@@ -34,7 +34,7 @@ export interface ReplicationBatch {
 export interface LogHead {
   /** The oldest record in its files. An earlier release may have removed too much. */
   readonly base: number;
-  /** The base that its leader has sent, or that a majority has of its own; 0 after a restart. */
+  /** The base that its leader has sent, or that a majority has of its own; 0 if unknown. */
   readonly leaderBase: number;
 }
 

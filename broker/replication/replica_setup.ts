@@ -97,6 +97,8 @@ export interface ReplicaSetup {
   readonly askAbout: (shard: ShardKey, leader: Leadership, log: ShardLogName) => AskReplica;
   /** How often this broker has connected to another. It changes when that one has restarted. */
   readonly connectionsTo?: (node: string) => number;
+  /** Whether the fleet lets replicas store their leader's base; if absent, it does not. */
+  readonly storesBases?: () => boolean;
   readonly later: Later;
   /** Clocks for read leases. Without them this broker neither grants nor uses any. */
   readonly clocks?: Clocks;

@@ -1,6 +1,7 @@
 // Connects replication to the catalog, which serves the shards that this broker leads.
 
 import type { Logger } from "@felix/service";
+import { LEADER_BASE_FEATURE } from "@felix/service/internal";
 import type { LogStore, RetentionPolicy } from "@felix/storage";
 import type { ServedShards } from "../../catalog/served_shards.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
@@ -112,6 +113,7 @@ export function startReplication(options: ReplicationOptions): Replication {
     storeId: storage.storeId,
     retentionOf: (shard) => map.retentionOf(shard, storage.retention),
     assignmentOf: (shard) => map.replicasOf(shard),
+    storesBases: () => map.features.has(LEADER_BASE_FEATURE),
     server,
     pace: throttle,
     usesReadLeases: internal.cacheReadMode !== "round",

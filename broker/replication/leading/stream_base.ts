@@ -71,6 +71,7 @@ export class StreamBase implements RetentionLeader {
     this.#ask = ask;
     this.#log.leader = this;
     this.#noteJournalEnd();
+    if (this.#log.leaderBase > 0) this.#setLeaderBase(this.#log.leaderBase);
     const before = this.#followers;
     this.#followers = new Map(this.#leader.set.followers.map((node) => {
       const lacksHead = before.get(node)?.lacksHead ?? false;
@@ -186,7 +187,7 @@ export class StreamBase implements RetentionLeader {
     const micros = last.batch.records.times?.[0] ?? 0;
     if (!await this.#setup.store.accountsForBase(this.#shard, micros)) return;
     if (!this.#leader.isServing) return;
-    log.leaderBase = Math.max(log.leaderBase, base);
+    this.#setLeaderBase(Math.max(log.leaderBase, base));
     this.send();
   }
 
@@ -221,9 +222,18 @@ export class StreamBase implements RetentionLeader {
     const hasBase = (node: string): boolean =>
       (this.#followers.get(node)?.base ?? 0) >= this.#decided;
     if (this.#leader.set.isQuorum && !this.#isMajority(hasBase)) return;
-    this.#log.leaderBase = this.#certainBase;
+    this.#setLeaderBase(this.#certainBase);
     this.#sharing.resolve();
     this.#sharing = null;
+  }
+
+  #setLeaderBase(base: number): void {
+    this.#log.leaderBase = base;
+    if (!this.#setup.storesBases?.()) return;
+    // Without the marker, this broker's vote lacks the base after a restart; the followers have it.
+    this.#log.saveLeaderBase(this.#leader.set.generation).catch((error) => {
+      if (!(error instanceof StorageError)) throw error;
+    });
   }
 
   #noteJournalEnd(): void {

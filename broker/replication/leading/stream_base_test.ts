@@ -3,7 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
 import { refusal } from "../messages.ts";
-import { SHARD, type TestDriver, threeReplicas } from "../testing/driver_fixture.ts";
+import { SHARD, threeReplicas } from "../testing/driver_fixture.ts";
+import type { TestDriver, TestDrivers } from "../testing/driver_fixture.ts";
 
 const RECORD = [{ payload: new Uint8Array(1000) }];
 const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
@@ -26,6 +27,12 @@ async function filled(isQuorum = true) {
 function retain({ store }: TestDriver, records: number): Promise<void> {
   store.setRetention("streams", SHARD, { maxBytes: 1100 * records + 100 });
   return store.retain();
+}
+
+async function restart(brokers: TestDrivers, id: string, { store, disk }: TestDriver) {
+  brokers.stop(id);
+  await store.close();
+  return await brokers.start(id, disk);
 }
 
 Deno.test("a follower removes what its leader has removed, whatever its own limit", async () => {
@@ -81,14 +88,49 @@ Deno.test("a new leader that missed the base takes it from a vote", async () => 
 
 Deno.test("a follower that has restarted is sent the base again", async () => {
   const { brokers, pass, a, b } = await filled();
+  brokers.storesBases = false;
   await retain(a, 1);
-  brokers.stop("b");
-  await b.store.close();
-  const restarted = await brokers.start("b", b.disk);
+  const restarted = await restart(brokers, "b", b);
   await brokers.assign({});
   await pass();
-  await retain(restarted, 3);
-  assertEquals(basesOf(restarted), [2]);
+  assertEquals(logOf(restarted).leaderBase, 2);
+});
+
+Deno.test("a follower deletes the segments below the base without a pass of its own", async () => {
+  const { pass, a, b, c } = await filled();
+  await retain(a, 1);
+  await pass();
+  assertEquals(basesOf(a, b, c), [2, 2, 2]);
+});
+
+Deno.test("replicas know the base after a restart, once the fleet lets them store it", async () => {
+  for (const storesBases of [true, false]) {
+    const { brokers, pass, a, b } = await filled();
+    brokers.storesBases = storesBases;
+    await retain(a, 1);
+    await pass();
+    const isMarked = ({ disk }: TestDriver) =>
+      disk.paths().some((path) => /leader-base/.test(path));
+    assertEquals([a, b].map(isMarked), [storesBases, storesBases]);
+    brokers.cutOff = ["a", "b"];
+    const restarted = [await restart(brokers, "a", a), await restart(brokers, "b", b)];
+    await brokers.assign({});
+    const known = storesBases ? 2 : 0;
+    assertEquals(restarted.map((broker) => logOf(broker).leaderBase), [known, known]);
+  }
+});
+
+Deno.test("a stored base is void once a newer leader has written to the log", async () => {
+  const { brokers, pass, a, b, c } = await filled();
+  await retain(a, 1);
+  brokers.intercept = (_, __, { kind }) => kind === "bootstrap" ? null : undefined;
+  await brokers.assign(LED_BY_B);
+  await b.write(RECORD);
+  await pass("b");
+  const restarted = await restart(brokers, "c", c);
+  await brokers.assign(LED_BY_B);
+  await pass("b");
+  assertEquals(logOf(restarted).leaderBase, 0);
 });
 
 Deno.test("on a Leader shard, a follower gets the base after the journal", async () => {

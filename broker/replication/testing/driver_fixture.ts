@@ -52,6 +52,8 @@ export class TestDrivers {
   intercept?: (node: string, log: string, request: LogRequest) => LogAnswer | null | undefined;
   /** If set, brokers that start from now on grant and use read leases. */
   clocks?: Clocks;
+  /** Whether the fleet lets replicas store their leader's base. */
+  storesBases = true;
   readonly #drivers = new Map<string, TestDriver>();
   #later: (() => void)[] = [];
 
@@ -84,6 +86,7 @@ export class TestDrivers {
       log: { info: () => {}, warn: note, error: note },
       retentionOf: () => ({}),
       assignmentOf: () => assigned,
+      storesBases: () => this.storesBases,
       askAbout: (shard, leader, log) =>
         askingWith((node, request, done) => {
           const deliver = (answer: LogAnswer | null) => queueMicrotask(() => done(answer));

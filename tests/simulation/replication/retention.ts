@@ -28,8 +28,8 @@ export class Retention {
   #stamps: { readonly offset: number; readonly micros: number }[] = [];
   /** The highest base that a serving leader has shown to its readers. */
   #removedBelow = 0;
-  /** What the leader wanted at the previous check, which a pass may still act on. */
-  #wantedFrom = 0;
+  /** What the leader wanted at the last checks. The microtasks of a pass can outlast its event. */
+  #wanted: number[] = [];
 
   constructor(world: World) {
     this.#world = world;
@@ -71,8 +71,8 @@ export class Retention {
     const wantedFrom = Math.min(this.#firstUnexpired(serving), await floorIn(serving.journal));
     // The only voter also removes records while no `Leader` serves it, which is not simulated.
     if (!log!.isReplica) this.#removedBelow = Math.max(this.#removedBelow, shownBase);
-    const allowedBelow = Math.max(this.#removedBelow, this.#wantedFrom, wantedFrom);
-    this.#wantedFrom = wantedFrom;
+    this.#wanted = [...this.#wanted.slice(-2), wantedFrom];
+    const allowedBelow = Math.max(this.#removedBelow, ...this.#wanted);
     for (const id of [set.leader, ...set.followers].filter((id) => !set.learners.includes(id))) {
       const base = id === set.leader ? shownBase : brokers.get(id)!.log?.base ?? 0;
       if (base <= allowedBelow) continue;

@@ -147,6 +147,7 @@ export class SimulatedBroker {
       log: silentLog,
       retentionOf: () => this.policy,
       assignmentOf: () => process.assigned,
+      storesBases: () => true,
       askAbout: (_, leader, log) => (node, request) =>
         this.#ask(process, leader, node, { ...request, log }),
       later: (delayMs, run) => {

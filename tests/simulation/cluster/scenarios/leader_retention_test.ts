@@ -224,6 +224,30 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
+  "expired records stay unreadable when the limit is raised and all brokers restart": {
+    profile: { segmentBytes },
+    settings: { brokers: { FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "60" } },
+    async run(cluster) {
+      const [leader, follower, other] = await create(cluster, "stream", "mail", AGE);
+      await using client = await cluster.connect();
+      await client.stream("mail").publish("SECRET");
+      await sleep(1000);
+      await follower.stop();
+      await poll(() => !holds(leader, "SECRET"), { deadlineMs: 200_000, everyMs: 1000 });
+      await raiseLimit(client, cluster);
+      await client.stream("mail").publish("young");
+      for (const broker of [leader, other]) broker.kill();
+      for (const broker of cluster.brokers) broker.start();
+      await sleep(150_000);
+      await moveTo(cluster, "mail", follower);
+      await sleep(2000);
+      assertEquals(await textsOf(client.stream("mail")), ["young"]);
+      const isSetAside = ({ volume }: SimulatedBroker) =>
+        volume.disk.paths().some((path) => path.includes("/set-aside/"));
+      assertEquals(cluster.brokers.filter(isSetAside).map(({ id }) => id), []);
+    },
+  },
+
   "a new size limit frees a follower that has everything in one segment": {
     profile: { segmentBytes },
     async run(cluster) {
