@@ -69,6 +69,13 @@ Deno.test("a credential that may create can neither read, change nor delete", as
   assertEquals([api.store.state.streams.size, api.store.state.caches.size], [1, 2]);
 });
 
+Deno.test("a refusal names the action and the object", async () => {
+  const api = await open();
+  const creator = await api.token("t1", ...CREATES);
+  const { body } = await api.ask(`POST ${PATH}/streams`, creator, { ...STREAM, stream: "audit" });
+  assertEquals(body.message, "the token does not allow stream.create on stream:t1/ns/audit");
+});
+
 Deno.test("repeating a creation reveals no limit that another caller has set", async () => {
   const api = await open();
   const manager = await api.token("t1", "stream.manage:tenant:t1");

@@ -9,7 +9,7 @@ import { readUnverified } from "./jws.ts";
 import { allows, parsePermission } from "./permissions.ts";
 import type { Action, Permission } from "./permissions.ts";
 import { scopesOf } from "./rbac_administration.ts";
-import { tenantObject } from "./rbac_object.ts";
+import { formatObject, tenantObject } from "./rbac_object.ts";
 import type { RbacObject } from "./rbac_object.ts";
 import { Refused } from "./refusal.ts";
 import { verifyingKeys } from "./signing_keys.ts";
@@ -121,7 +121,7 @@ export function requirePermission(
   action: Action,
   object: RbacObject,
 ): void {
-  if (!allows(permissions, action, object)) throw forbidden(action);
+  if (!allows(permissions, action, object)) throw forbidden(action, object);
 }
 
 /**
@@ -145,6 +145,7 @@ export function requireScopes(permissions: readonly Permission[], action: Action
   return scopes;
 }
 
-function forbidden(action: Action): Refused {
-  return new Refused("forbidden", `the token does not allow ${action} here`);
+function forbidden(action: Action, object?: RbacObject): Refused {
+  const where = object === undefined ? "here" : `on ${formatObject(object)}`;
+  return new Refused("forbidden", `the token does not allow ${action} ${where}`);
 }
