@@ -20,8 +20,10 @@ export const DIFFERENCES: readonly Difference[] = [
     test,
     why: "It expects `group_info` without `claims`, which upstream's clients of 0.8 require.",
   })),
-  {
-    test: "bad input on a bidirectional stream leaves the connection usable",
+  ...["oversize length, on the header alone: ends", "maximum encodable length: ends"].map((
+    test,
+  ) => ({
+    test,
     why: "It expects no response to an oversize frame, which now gets `limit_exceeded` first.",
-  },
+  })),
 ];
