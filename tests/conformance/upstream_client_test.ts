@@ -203,7 +203,7 @@ Deno.test("named shards are offered without record headers, and only to who asks
   assertEquals(answers, [[1, false], [2, true], [3, true], [3, true]]);
 });
 
-Deno.test("only a client that names shards is told why offsets were skipped", async () => {
+Deno.test("only a client that names shards receives the reason for skipped offsets", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   const { connection } = client;

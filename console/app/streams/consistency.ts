@@ -1,5 +1,5 @@
-// The consistency field of the dialogs that create and edit a stream. Rule: a dialog names no
-// consistency that nobody has chosen, so that the control plane's default applies.
+// The consistency field of the dialogs that create and edit a stream. Rule: a dialog sends a
+// consistency only if the user chose one, so that the control plane's default applies.
 
 import type { Consistency, StreamInfo } from "@felix/client/admin";
 
