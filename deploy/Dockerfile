@@ -5,7 +5,7 @@
 # use felix-broker with another command.
 
 FROM debian:trixie-slim AS runtime
-COPY --from=denoland/deno:bin-2.9.6 /deno /usr/local/bin/deno
+COPY --from=denoland/deno:bin-2.9.10 /deno /usr/local/bin/deno
 # With DENO_USE_CGROUPS the heap is sized by the container's memory limit, not by the host's memory.
 ENV DENO_DIR=/tmp/deno DENO_NO_UPDATE_CHECK=1 DENO_USE_CGROUPS=1
 

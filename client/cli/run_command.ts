@@ -38,5 +38,5 @@ function messageOf(error: unknown): string {
   const symptoms = /is not (a function|a constructor|defined)|not implemented|its key is p\d+/i;
   const { deno } = Deno.version;
   if (!/^(1|2\.[0-7])\./.test(deno) || !symptoms.test(message)) return message;
-  return `Deno ${deno} is too old for this command: install Deno 2.9.6 or later`;
+  return `Deno ${deno} is too old for this command: install Deno 2.9.10 or later`;
 }

@@ -7,7 +7,7 @@ import { ConfigError } from "../settings/config_error.ts";
 const SYMPTOMS = /is not (a function|a constructor|defined)|not implemented|its key is p\d+/i;
 
 function advice(version: string): string {
-  return `Deno ${version} is too old for this command: install Deno 2.9.6 or later`;
+  return `Deno ${version} is too old for this command: install Deno 2.9.10 or later`;
 }
 
 /** One line to print instead of `error`; `null` unless an old Deno is its cause. */

@@ -321,7 +321,7 @@ export class RealDisk implements Disk {
   lock(path: string, owner: string): DiskLock | null {
     if (!("tryLockSync" in Deno.FsFile.prototype)) {
       const reason = `Deno ${Deno.version.deno} is too old to lock ${path}`;
-      throw new StorageError("io", `${reason}: install Deno 2.9.6 or later`);
+      throw new StorageError("io", `${reason}: install Deno 2.9.10 or later`);
     }
     return attempt("locking", path, () => {
       const file = Deno.openSync(path, {
