@@ -31,8 +31,7 @@ printPortCommands: false
 
 # Limit each server or broker to the memory that it requests, unless its `resources` have a limit.
 # Without a limit, a broker sizes its budgets by the memory of the whole node.
-# null: true for a new installation, while `helm upgrade` keeps what is installed.
-limitMemory: null
+limitMemory: true
 
 # These apply to every pod, including that of the upgrade check.
 imagePullSecrets: []

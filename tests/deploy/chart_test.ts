@@ -71,10 +71,10 @@ testWith("helm", "the chart has three of each server, with settings that they kn
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "false");
 });
 
-testWith("helm", "a new release gets the shared fsync, and an upgrade does not", async () => {
+testWith("helm", "brokers get the shared fsync, unless the values differ", async () => {
   const modeOf = async (...flags: string[]) =>
     variables(await render(...flags), "felix-broker")["FELIX_DURABLE_FSYNC_MODE"];
-  assertEquals([await modeOf(), await modeOf("--is-upgrade")], ["shared", undefined]);
+  assertEquals([await modeOf(), await modeOf("--is-upgrade")], ["shared", "shared"]);
   assertEquals(await modeOf("--set", "broker.env.FELIX_DURABLE_FSYNC_MODE=none"), "none");
 });
 
@@ -198,38 +198,8 @@ testWith("helm", "a server's memory limit is its request, unless the values diff
   assertEquals(await limitWith("server.resources.requests.memory=8Gi"), "8Gi");
   assertEquals(await limitWith("server.resources.limits.memory=3Gi"), "3Gi");
   assertEquals(await limitWith("limitMemory=false"), undefined);
-});
-
-testWith("helm", "an upgrade keeps the installed memory limit, or its absence", async () => {
-  // `lookup` needs a cluster, so a copy of the chart reads the installed set from its values.
-  await using folder = await temporaryFolder();
-  await succeed("cp", ["-r", `${CHART}/.`, folder.path]);
-  const file = `${folder.path}/templates/_server.tpl`;
-  const template = await Deno.readTextFile(file);
-  await Deno.writeTextFile(file, template.replace(/\(lookup "apps.*?\)/, ".root.Values.installed"));
-  const limitAfter = async (memory: string | undefined, ...flags: string[]) => {
-    const resources = { requests: { memory: "2Gi" }, limits: memory && { memory } };
-    const set = { spec: { template: { spec: { containers: [{ name: "server", resources }] } } } };
-    const text = await succeed("helm", [
-      ...["template", "felix", folder.path, "--is-upgrade"],
-      "--set=server.enabled=true,server.resources.requests.memory=4Gi",
-      `--set-json=installed=${JSON.stringify(set)}`,
-      ...flags,
-    ]);
-    return /limits:\s+memory: "?(\w+)/.exec(text)?.[1];
-  };
-  assertEquals(await limitAfter(undefined), undefined);
-  assertEquals(await limitAfter("2Gi"), "4Gi");
-  for (const enough of ["6Gi", "4097Mi", "4295M", "5e9", "1Ti"]) {
-    assertEquals(await limitAfter(enough), enough);
-  }
-  for (const tooLow of ["3Gi", "4095Mi", "4G", "4e9", "4294967295", "3221225472500m"]) {
-    assertEquals(await limitAfter(tooLow), "4Gi", tooLow);
-  }
-  assertEquals(await limitAfter("3Gi", "--set=server.resources.requests.memory=2.5Gi"), "3Gi");
-  assertEquals(await limitAfter(undefined, "--set=limitMemory=true"), "4Gi");
-  assertEquals(await limitAfter("2Gi", "--set=limitMemory=false"), undefined);
-  assertEquals(await limitAfter("6Gi", "--set=server.resources.limits.memory=5Gi"), "5Gi");
+  // `helm upgrade --reuse-values` passes the default of the chart of 0.11.0.
+  assertEquals(await limitWith("limitMemory=null,server.resources.requests.memory=8Gi"), "8Gi");
 });
 
 testWith("helm", "pods prefer different nodes, whether or not those have zones", async () => {

@@ -12,9 +12,7 @@ import { Kubernetes, WAIT } from "./kubernetes.ts";
 import { testWith } from "./program.ts";
 
 const GUIDE = Deno.readTextFileSync(new URL("docs/deployment.md", REPOSITORY_ROOT));
-const VERSION_0_8 = "9825f815";
-/** A release whose brokers had no TCP ports. */
-const WITHOUT_TCP = "55b7a79";
+const RELEASED = "d3f800c";
 const UPGRADE = "helm upgrade felix deploy/chart --reuse-values";
 const CONTAINER = ".spec.template.spec.containers[0]";
 const MODE_AND_LIMIT = `{${CONTAINER}.env[?(@.name=="FELIX_DURABLE_FSYNC_MODE")].value} ` +
@@ -22,6 +20,8 @@ const MODE_AND_LIMIT = `{${CONTAINER}.env[?(@.name=="FELIX_DURABLE_FSYNC_MODE")]
 /** The kinds that the chart creates, and ConfigMaps, in which Helm can store its releases. */
 const OWN_KINDS = "services,statefulsets.apps,jobs.batch,poddisruptionbudgets.policy,configmaps";
 
+/** A port that a user has added to a Service. */
+const OWN_PORT = { name: "own", port: 7000 };
 const STORAGE_CLASS = {
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
@@ -145,25 +145,23 @@ async function installsBrokers(release: Release): Promise<void> {
 
 async function upgradesRelease(release: Release, kind: string): Promise<void> {
   const values = `server.enabled=${kind === "server"},server.workers=4`;
-  await release.install(VERSION_0_8, `${values},${kind}.resources.limits.memory=2Gi`);
+  await release.install(RELEASED, `${values},${kind}.resources.limits.memory=2Gi`);
   const set = `statefulset/felix-${kind}`;
   const objects = [set, ...(await release.type("kubectl get services -o name")).trim().split("\n")];
   const allPorts = () => Promise.all(objects.map((object) => release.ports(object)));
   const ports = await allPorts();
-  const limitAfter = async (request: string) => {
-    const memory = `${kind}.resources.requests.memory=${request}`;
-    await release.type(`helm upgrade felix deploy/chart --set ${values},${memory}`);
-    return release.get(set, `{${CONTAINER}.resources.limits.memory}`);
-  };
-  assertEquals(await limitAfter("1.5Gi"), "2Gi");
-  assertEquals(await limitAfter("4Gi"), "4Gi");
+  const memory = `${kind}.resources.requests.memory=3Gi`;
+  await release.type(`helm upgrade felix deploy/chart --set ${values},${memory}`);
+  assertEquals(await release.get(set, `{${CONTAINER}.resources.limits.memory}`), "3Gi");
   await release.awaitRollout(`felix-${kind}`);
   assertEquals(await allPorts(), ports);
 }
 
 async function changesWorkers(release: Release, isClientSide: boolean): Promise<void> {
-  await release.install(VERSION_0_8, "server.enabled=true");
+  await release.install(RELEASED, "server.enabled=true");
   const ports = await release.ports("statefulset/felix-server");
+  const own = JSON.stringify([{ op: "add", path: "/spec/ports/-", value: OWN_PORT }]);
+  await release.type(`kubectl patch service felix-node-1 --type json -p '${own}'`);
   const raise = documented("server.workers=2");
   if (isClientSide) await release.followAdvice(raise, "felix-server");
   await release.type(raise);
@@ -173,10 +171,11 @@ async function changesWorkers(release: Release, isClientSide: boolean): Promise<
   await release.type(documented("server.previousWorkers=1"));
   await expectWorkers(release, "server", 1);
   assertEquals(await release.ports("statefulset/felix-server"), ports);
+  assert((await release.ports("service/felix-node-1")).includes("own:7000/TCP"));
 }
 
 async function recoversFromDuplicate(release: Release): Promise<void> {
-  await release.install(VERSION_0_8, "server.enabled=true,server.workers=5");
+  await release.install(RELEASED, "server.enabled=true,server.workers=5");
   const lower = `${UPGRADE} --set server.workers=4`;
   await assertRejects(() => release.type(lower), Error, "Duplicate value");
   const ask = `${lower} --set printPortCommands=true`;
@@ -187,8 +186,8 @@ async function recoversFromDuplicate(release: Release): Promise<void> {
 }
 
 async function upgradesAfterFailure(release: Release): Promise<void> {
-  await release.install(VERSION_0_8, "found=false");
-  const own = { spec: { ports: [{ name: "own", port: 7000 }] } };
+  await release.install(RELEASED, "found=false");
+  const own = { spec: { ports: [OWN_PORT] } };
   await release.type(`kubectl patch service felix-broker -p '${JSON.stringify(own)}'`);
   const invalid = `${UPGRADE} --set broker.resources.requests.cpu=lots`;
   for (const kafka of [false, true]) {
@@ -204,33 +203,18 @@ async function needsOnlyOwnKinds(release: Release): Promise<void> {
   const deploy = (commands: string) =>
     release.type(`export HELM_DRIVER=configmap HELM_KUBEASUSER=deployer\n${commands}`);
   await assertRejects(() => release.type("kubectl get pods --as deployer"), Error, "Forbidden");
-  await deploy(`helm install felix ${VERSION_0_8}/deploy/chart`);
+  await deploy(`helm install felix ${RELEASED}/deploy/chart`);
   await release.awaitRollout("felix-broker");
   await deploy(`${UPGRADE} --set broker.kafka=true`);
   await deploy(documented("--cascade=orphan").replaceAll("server", "broker"));
   assertEquals(await release.get("statefulset/felix-broker", MODE_AND_LIMIT), "shared 1Gi");
 }
 
-async function addsTcpPorts(release: Release): Promise<void> {
-  await release.install(WITHOUT_TCP, "found=false");
-  const own = { op: "add", path: "/spec/ports/-", value: { name: "own", port: 7000 } };
-  await release.type(
-    `kubectl patch service felix-broker-0 --type json -p '${JSON.stringify([own])}'`,
-  );
-  const upgrade = "helm upgrade felix deploy/chart";
-  await release.followAdvice(upgrade, "felix-broker");
-  await release.type(upgrade);
-  await expectWorkers(release, "broker", 1);
-  assertEquals(await release.ports("service/felix-broker-0"), [...pairsOf(1), "own:7000/TCP"]);
-}
-
 testWith("kube-apiserver", "the chart in a Kubernetes API server", async (test) => {
   await using folder = await temporaryFolder();
   await installFelix(folder.path);
   await Deno.symlink(new URL("deploy", REPOSITORY_ROOT), `${folder.path}/deploy`);
-  for (const commit of [VERSION_0_8, WITHOUT_TCP]) {
-    await unpack(commit, ["deploy/chart"], `${folder.path}/${commit}`);
-  }
+  await unpack(RELEASED, ["deploy/chart"], `${folder.path}/${RELEASED}`);
   await using cluster = new Kubernetes(folder.path);
   await cluster.start();
   await cluster.type(`kubectl create -f - <<< '${JSON.stringify(STORAGE_CLASS)}'`);
@@ -242,13 +226,12 @@ testWith("kube-apiserver", "the chart in a Kubernetes API server", async (test) 
   const steps: Record<string, () => Promise<void>> = {
     "servers are installed, enlarged and restarted": () => installsServers(byDefault),
     "brokers keep their fsync mode and memory limit": () => installsBrokers(byDefault),
-    "servers of 0.8.0 keep their ports, and a valid limit": () =>
+    "servers of 0.11.0 keep their ports, and get a valid limit": () =>
       upgradesRelease(clientSide, "server"),
-    "brokers of 0.8.0 keep their ports, and a valid limit": () =>
+    "brokers of 0.11.0 keep their ports, and get a valid limit": () =>
       upgradesRelease(byDefault, "broker"),
     "one worker, two, and one, on the client's side": () => changesWorkers(clientSide, true),
     "the printed commands mend a failed upgrade": () => recoversFromDuplicate(clientSide),
-    "the printed commands add TCP ports, and keep a user's port": () => addsTcpPorts(clientSide),
     "a failed upgrade does not stop the next": () => upgradesAfterFailure(clientSide),
     "upgrades need no access to pods or Secrets": () => needsOnlyOwnKinds(byDefault),
   };

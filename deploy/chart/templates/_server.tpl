@@ -14,8 +14,6 @@ kind: Service
 metadata:
   name: {{ .root.Release.Name }}-{{ .kind }}
   labels: {{- include "felix.labels" . | nindent 4 }}
-  annotations:
-    felix/installed: {{ include "felix.record" . | quote }}
 spec:
   clusterIP: None
   # Servers must find each other before they are ready.
@@ -81,56 +79,12 @@ annotations:
 {{- end }}
 {{- end }}
 
-{{/* The parts of the container that an upgrade keeps, as JSON. Other settings may be secret. */}}
-{{- define "felix.record" -}}
-{{- $record := dict "resources" (include "felix.resources" . | fromYaml) }}
-{{- range include "felix.env" . | fromYamlArray }}
-{{- if eq .name "FELIX_DURABLE_FSYNC_MODE" }}{{ $_ := set $record "env" (list .) }}{{ end }}
-{{- end }}
-{{- toJson $record }}
-{{- end }}
-
-{{/* The installed container as JSON, or `{}` if there is none. While the StatefulSet is being
-     replaced, as for larger volumes, this is the record on its Service. The chart looks up only
-     its own objects, because whoever installs it may have access to no others, not even pods. */}}
-{{- define "felix.installed" -}}
-{{- $name := printf "%s-%s" .root.Release.Name .kind }}
-{{- $service := lookup "v1" "Service" .root.Release.Namespace $name }}
-{{- $installed := dig "metadata" "annotations" "felix/installed" "{}" $service }}
-{{- $set := (lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name).spec }}
-{{- range ((($set).template).spec).containers }}
-{{- if eq .name $.kind }}{{ $installed = toJson . }}{{ end }}
-{{- end }}
-{{- $installed }}
-{{- end }}
-
-{{/* Takes a quantity of Kubernetes, such as 1.5Gi, 2G or 1e9, and returns its number of bytes. */}}
-{{- define "felix.bytes" -}}
-{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18
-  "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "Ei" 0x1p60 }}
-{{- $unit := regexFind "[a-zA-Z]*$" (toString .) }}
-{{- mulf (trimSuffix $unit (toString .)) (get $units $unit) }}
-{{- end }}
-
 {{/* Brokers size their budgets by the memory limit. Its default is the request, because a fixed
-     default could lie below a request that the values have raised. Unless the values decide, an
-     upgrade keeps what is installed: no limit, one that follows the request, or another. Kubernetes
-     refuses a limit below the request, so that one follows the request too. */}}
+     default could lie below a request that the values have raised. */}}
 {{- define "felix.resources" -}}
 {{- $resources := deepCopy ((index .root.Values .kind).resources | default dict) }}
 {{- $limit := ($resources.requests).memory }}
-{{- if not (kindIs "invalid" .root.Values.limitMemory) }}
-{{- $limit = and .root.Values.limitMemory $limit }}
-{{- else if .root.Release.IsUpgrade }}
-{{- $installed := (include "felix.installed" . | fromJson).resources }}
-{{- $kept := (($installed).limits).memory | default "" }}
-{{- $keptBytes := include "felix.bytes" $kept | float64 }}
-{{- $oldRequest := (($installed).requests).memory | default 0 }}
-{{- $wasRequest := and $kept (eq $keptBytes (include "felix.bytes" $oldRequest | float64)) }}
-{{- $isTooLow := and $kept (lt $keptBytes (include "felix.bytes" ($limit | default 0) | float64)) }}
-{{- if not (or $wasRequest $isTooLow) }}{{ $limit = $kept }}{{ end }}
-{{- end }}
-{{- if and $limit (ne .kind "controlplane") }}
+{{- if and $limit (ne .kind "controlplane") (ne (toString .root.Values.limitMemory) "false") }}
 {{- $resources = merge $resources (dict "limits" (dict "memory" $limit)) }}
 {{- end }}
 {{- toYaml $resources }}

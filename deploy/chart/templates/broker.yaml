@@ -10,19 +10,13 @@
   "FELIX_CONTROLPLANE_CA" "/etc/felix/ca.crt"
   "FELIX_NODE_TOKEN_FILE" "/var/lib/felix/node.token"
   "FELIX_NODE_REFRESH_TOKEN_FILE" "/var/lib/felix/node.token.refresh"
+  "FELIX_DURABLE_FSYNC_MODE" "shared"
   "FELIX_READINESS_CATCH_UP_MS" "1800000"
   "FELIX_TLS_CERT" "/etc/felix/tls.crt"
   "FELIX_TLS_KEY" "/etc/felix/tls.key"
   "FELIX_INTERNAL_TLS_CERT" "/etc/felix/tls.crt"
   "FELIX_INTERNAL_TLS_KEY" "/etc/felix/tls.key"
   "FELIX_INTERNAL_TLS_CA" "/etc/felix/ca.crt" }}
-{{- /* A new release gets the shared fsync, and an existing one keeps its mode. */}}
-{{- if .Release.IsInstall }}{{ $_ := set $env "FELIX_DURABLE_FSYNC_MODE" "shared" }}{{ end }}
-{{- range (include "felix.installed" (dict "root" . "kind" "broker") | fromJson).env }}
-{{- if and (eq .name "FELIX_DURABLE_FSYNC_MODE") (eq (toString .value) "shared") }}
-{{- $_ := set $env .name .value }}
-{{- end }}
-{{- end }}
 {{- $probes := dict "name" "probes" "port" 8080 }}
 {{- $ports := list
   (dict "name" "clients" "port" 5000 "protocol" "UDP")
