@@ -7,7 +7,7 @@ import type { X509 } from "./x509.ts";
 
 /** These versions must match the repository's `deno.json`. */
 const METADATA_SHIM: string = "npm:reflect-metadata@0.2.2";
-const LIBRARY: string = "npm:@peculiar/x509@3.1.1";
+const LIBRARY: string = "npm:@peculiar/x509@3.2.0";
 
 const maker: CertificateMaker = certificateMaker(async () => {
   // The library's dependency injection needs the shim to be loaded first.
