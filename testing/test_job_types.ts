@@ -1,6 +1,6 @@
 // The public types of `testJob`, and its error.
 
-import type { HandlerJob, JobCodec, WorkflowJob, WorkOptions } from "@felix/client";
+import type { HandlerJob, JobCodec, WorkOptions } from "@felix/client";
 
 /** Options of {@link testJob}: members of the job, and what its calls return. */
 export interface TestJobOptions
@@ -38,14 +38,14 @@ export interface TestJob<Data> extends HandlerJob<Data> {
 }
 
 /** A {@link TestJob} that can also run a handler as a worker does. */
-export interface RunnableJob<Data> extends WorkflowJob<Data>, Pick<TestJob<Data>, "calls"> {
+export interface RunnableJob<Data> extends HandlerJob<Data>, Pick<TestJob<Data>, "calls"> {
   /**
    * Runs `handler` from the top after every wait, restart and failed attempt, with the options of
    * `work`. Resolves to the job's result, or rejects with the error that makes the job dead.
    * @throws {TestJobError} the job has completed without using one of its steps, values or children
    */
   run<Result>(
-    handler: (job: WorkflowJob<Data>) => Result | Promise<Result>,
+    handler: (job: HandlerJob<Data>) => Result | Promise<Result>,
     options?: WorkOptions<Data>,
   ): Promise<Result>;
 }

@@ -4,16 +4,8 @@
 /** The part of `node:tls` that is used here. */
 interface Tls {
   readonly rootCertificates: readonly string[];
-  readonly getCACertificates?: () => string[];
+  getCACertificates(): string[];
 }
-
-/** The part of `process` that is used here. */
-interface Process {
-  readonly env: Readonly<Record<string, string | undefined>>;
-  getBuiltinModule(name: "node:fs"): { readFileSync(path: string, encoding: "utf8"): string };
-}
-
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
  * The runtime's root CAs as PEM: the built-in roots, and those that it is configured with, as by
@@ -23,8 +15,7 @@ export function defaultRoots(tls: Tls): readonly string[] {
   if (!isAllowed("sys")) return [];
   if (!isAllowed("env")) return tls.rootCertificates;
   try {
-    const configured = tls.getCACertificates?.() ?? extraRoots();
-    return [...new Set([...tls.rootCertificates, ...configured])];
+    return [...new Set([...tls.rootCertificates, ...tls.getCACertificates()])];
   } catch {
     // The runtime also continues without a file that it cannot read.
     return tls.rootCertificates;
@@ -33,12 +24,4 @@ export function defaultRoots(tls: Tls): readonly string[] {
 
 function isAllowed(name: "sys" | "env"): boolean {
   return !("Deno" in globalThis) || Deno.permissions.querySync({ name }).state === "granted";
-}
-
-/** Reads the CAs of `NODE_EXTRA_CA_CERTS`, which Node reports only from 22.15 on. */
-function extraRoots(): readonly string[] {
-  const process: Process = Reflect.get(globalThis, "process");
-  const path = process.env["NODE_EXTRA_CA_CERTS"];
-  if (!path) return [];
-  return process.getBuiltinModule("node:fs").readFileSync(path, "utf8").match(CERTIFICATE) ?? [];
 }

@@ -34,8 +34,6 @@ export async function awaitCatchUp(options: CatchUpOptions, signal: AbortSignal)
     } catch (error) {
       if (!(error instanceof ControlPlaneError)) throw error;
       reason = error.message;
-      // Control planes of earlier releases do not have this route.
-      if (error.status === 404) break;
     }
   }
   log.warn("ready although replicas may be behind", {

@@ -25,8 +25,7 @@ async function outcome(...answers: (number | ControlPlaneError)[]): Promise<[num
   return [nowMs, level];
 }
 
-Deno.test("the startup wait for replicas ends on catch-up, a timeout or a 404", async () => {
+Deno.test("the startup wait for replicas ends on catch-up or a timeout", async () => {
   assertEquals(await outcome(3, new ControlPlaneError("", null), 0), [6000, "info"]);
   assertEquals(await outcome(3), [9000, "warn"]);
-  assertEquals(await outcome(new ControlPlaneError("", 404)), [2000, "warn"]);
 });

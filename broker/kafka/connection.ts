@@ -191,7 +191,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     if (request === undefined) return this.#unsupported(frame);
     if (this.#isInputEnded && request.api !== "Produce") return;
     this.#handled = request.api;
-    const { requests } = this.#kafka.broker.metrics.kafka!;
+    const { requests } = this.#kafka.broker.metrics.kafka;
     requests.set(request.api, (requests.get(request.api) ?? 0) + 1);
     const owed: Owed = { chunks: null };
     this.#owed.push(owed);

@@ -70,8 +70,8 @@ export class KafkaListener implements RunningKafka {
       namesById: new Map(),
       responseBytes: 0,
     };
-    broker.metrics.kafka!.connections = () => this.#connections.size;
-    broker.metrics.kafka!.groups = () => coordinator.groups();
+    broker.metrics.kafka.connections = () => this.#connections.size;
+    broker.metrics.kafka.groups = () => coordinator.groups();
     if (broker.quotas !== null) broker.quotas.kafkaGroups = () => coordinator.quotaIds();
   }
 

@@ -77,20 +77,6 @@ Deno.test("control plane replies map to topic results; a failed instance is skip
   }
 });
 
-Deno.test("a setting that an earlier control plane drops is not reported as done", async () => {
-  const admin = topicAdminOf(MEMBER, mock(201, 200).fetcher);
-  assertEquals((await admin.create("abc", { ...TOPIC, maxMessageBytes: 5 })).kind, "unsupported");
-  assertEquals((await admin.update("abc", TOPIC, { maxMessageBytes: 5 })).kind, "unsupported");
-});
-
-Deno.test("a cluster that cannot store configs yet creates the topic without them", async () => {
-  const { requests, fetcher } = mock([409, "not_finalized"], 201);
-  const configs = { "segment.ms": "5" };
-  const { kind } = await topicAdminOf(MEMBER, fetcher).create("abc", { ...TOPIC, configs });
-  const sent = await Promise.all(requests.map(async (each) => (await each.json()).kafka_configs));
-  assertEquals([kind, sent], ["done", [configs, undefined]]);
-});
-
 Deno.test("an empty, `.` or `..` topic name is never sent to the control plane", async () => {
   const { requests, fetcher } = mock();
   for (const name of ["", ".", ".."]) {

@@ -212,10 +212,8 @@ export interface KafkaMetrics {
 /** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
-  /** HTTP API counters; absent if a program written for an earlier release built this object. */
-  readonly http?: GatewayCounters;
-  /** Kafka counters; absent if a program written for an earlier release built this object. */
-  readonly kafka?: KafkaMetrics;
+  readonly http: GatewayCounters;
+  readonly kafka: KafkaMetrics;
   readonly publish: PublishMetrics;
   readonly pipeline: PublishCounters;
   /** Subscriber queues. */

@@ -76,9 +76,7 @@ export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings)
     ...jobFamilies(process.groups ?? null),
     ...queueFamilies(process.groups ?? null),
     compactFamily(process.compactStreams ?? (() => [])),
-    ...(metrics.kafka && process.kafkaTopics
-      ? kafkaFamilies(metrics.kafka, process.kafkaTopics)
-      : []),
+    ...(process.kafkaTopics ? kafkaFamilies(metrics.kafka, process.kafkaTopics) : []),
     ...authFamilies(metrics),
     ...processFamilies(metrics, process),
     ...(process.certificates == null ? [] : [process.certificates.family]),

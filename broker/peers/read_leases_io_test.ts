@@ -39,7 +39,7 @@ Deno.test("a leader that sends a plain fence gets a plain vote", () => {
   assertEquals(answerMessage(request, answer), { kind: Kind.fenceOk, ...END });
 });
 
-clusterTest("a peer that lacks the variants is sent plain fences", async (cluster) => {
+clusterTest("a peer of 0.11.0 is sent a plain fence for a stream", async (cluster) => {
   const a = await cluster.start("broker-a");
   const { cert, key } = await issueCertificate(authority, { names: ["older"] });
   const address = { hostname: "127.0.0.1", port: 0 };
@@ -66,7 +66,7 @@ clusterTest("a peer that lacks the variants is sent plain fences", async (cluste
   const challenge = { ticket: introduction.ticket, challenge: new Uint8Array(32) };
   new FrameStream(back.openBidirectional()).send(1, { kind: Kind.challenge, ...challenge });
   stream.send((await next()).correlation, { kind: Kind.proven });
-  const hello = { kind: Kind.helloCapableOk, node: "older", bits: 0x20ffn };
+  const hello = { kind: Kind.helloCapableOk, node: "older", bits: 0x2_0000_20ffn };
   stream.send((await next()).correlation, hello);
 
   const fences = [await next(), await next(), await next()];
@@ -75,6 +75,10 @@ clusterTest("a peer that lacks the variants is sent plain fences", async (cluste
   back.close();
   await back.closed;
   await listener.close();
-  assertEquals(fences.map(({ message }) => message.kind), Array(3).fill(Kind.fence));
+  assertEquals(fences.map(({ message }) => message.kind), [
+    Kind.leaseRequest,
+    Kind.leaseRelease,
+    Kind.fence,
+  ]);
   assertEquals(received, Array(3).fill({ kind: "fenced", ...END }));
 });

@@ -1,12 +1,11 @@
 // The fsync mode of a broker, from its setting to the files that it writes.
 
-import { SHARED_FSYNC } from "@felix/service/internal";
 import { assertEquals, assertMatch } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
 import { loadConfig, type LoadedConfig } from "../config/load.ts";
-import { openStorage, sharedFsyncCheck } from "./storage.ts";
+import { openStorage } from "./storage.ts";
 
-Deno.test("fsync mode `shared` writes its file only once the cluster has enabled it", async () => {
+Deno.test("fsync mode `shared` writes its file, and removes it at a clean stop", async () => {
   const env = {
     FELIX_DURABLE_STORAGE_DIR: "/data",
     FELIX_DURABLE_FSYNC_MODE: "shared",
@@ -14,30 +13,18 @@ Deno.test("fsync mode `shared` writes its file only once the cluster has enabled
   };
   const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;
   assertEquals(settings.fsyncMode, "on_commit");
-  const hints: string[] = [];
-  const log = { info() {}, warn: (_: string, { hint }: { hint: string }) => hints.push(hint) };
-  let features: Set<string> | undefined = undefined;
-  const mayShare = sharedFsyncCheck(() => features, log as never);
+  const log = { info() {}, warn() {} };
   const disk = new SimulatedDisk();
-  const storage =
-    (await openStorage(settings, disk, "/data", log as never, 0, undefined, mayShare))!;
+  const storage = (await openStorage(settings, disk, "/data", log as never))!;
   const logs = await Promise.all(
     [0, 1].map((shard) =>
       storage.store.openLog("streams", { tenant: "t", namespace: "n", name: "s", shard })
     ),
   );
-  const filesAfterWrites = async () => {
-    for (let round = 0; round < 20; round++) {
-      await Promise.all(logs.map((each) => each.append([{ payload: new Uint8Array(1) }])));
-    }
-    return disk.list("/data/shared-fsync");
-  };
-  assertEquals([await filesAfterWrites(), hints], [null, []]);
-  features = new Set();
-  assertEquals([await filesAfterWrites(), hints.length], [null, 1]);
-  assertMatch(hints[0]!, /felix feature finalize deno_shared_fsync/);
-  features.add(SHARED_FSYNC);
-  assertEquals(await filesAfterWrites(), ["0"]);
+  for (let round = 0; round < 20; round++) {
+    await Promise.all(logs.map((each) => each.append([{ payload: new Uint8Array(1) }])));
+  }
+  assertEquals(disk.list("/data/shared-fsync"), ["0"]);
   assertEquals([await storage.close(), disk.list("/data/shared-fsync")], [true, null]);
 });
 

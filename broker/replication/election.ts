@@ -2,7 +2,6 @@
 // from the replica where it is most advanced, and the shard is led only if every log's election
 // succeeds.
 
-import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import type { Stragglers } from "./fence_majority.ts";
 import type { StartedLog } from "./leading/leader.ts";
@@ -37,8 +36,7 @@ export async function elect(
   // leader, which is usually the broker that failed.
   const stragglers: Stragglers = { later, except: generations.leader };
   const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
-    const direct = askAbout(shard, leadership, name);
-    const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
+    const ask = askAbout(shard, leadership, name);
     // If there are learners, create the consumer groups' journal even when no voter has one. A
     // learner may hold a stale journal, which it discards only when the leader sends a newer one.
     const isNeeded = name === "group_cursors" && set.learners.length > 0;
@@ -79,17 +77,4 @@ export async function startGroupLog(
   const replica = await logs.open(name);
   await replica.log.generations.accept(generation, node);
   return { name, copy: replica, start: await replica.log.beginGeneration(generation) };
-}
-
-/**
- * Wraps `ask` so that if a broker of an older release rejects a vote request for a consumer group
- * log, that counts as a vote with an empty log. This is safe because its vote for the stream's log
- * also binds the consumer group logs.
- */
-function toleratingOlderBrokers(ask: AskReplica): AskReplica {
-  return async (node, request) => {
-    const answer = await ask(node, request);
-    const isOlder = answer?.kind === "refused" && answer.code === "malformed";
-    return isOlder && request.kind === "fence" ? EMPTY_LOG : answer;
-  };
 }

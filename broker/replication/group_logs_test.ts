@@ -6,7 +6,6 @@ import { assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
 import { SHARD, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
-import { refusal } from "./messages.ts";
 
 const CURSORS = "group_cursors";
 const LETTERS = "group_dead_letters";
@@ -64,16 +63,6 @@ Deno.test("group logs: a rejoining replica drops group state that the leader lac
   await brokers.assign({ ...LED_BY_B, generation: 3, ...joining });
   await pass();
   assertEquals(await cursorsOf(a), "!");
-});
-
-Deno.test("an election succeeds even if older brokers refuse votes on group state", async () => {
-  const { brokers, a, b } = await threeReplicas();
-  brokers.intercept = (_, log, { kind }) =>
-    log !== "stream" && kind === "fence" ? refusal("malformed", "not taken over") : undefined;
-  await a.write(record("x"), CURSORS);
-  await brokers.assign(LED_BY_B);
-  await b.write(record("y"), CURSORS);
-  assertEquals(await cursorsOf(a), "!x!y");
 });
 
 Deno.test("group logs: a follower gets a cursor only after the dead letters below it", async () => {

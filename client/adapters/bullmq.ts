@@ -20,7 +20,7 @@ export interface BullmqOptions {
   /** Creates missing queues, which retain finished and failed jobs for this long. */
   readonly create?: { readonly retentionMs: number; readonly deadRetentionMs?: number };
   /**
-   * Needed only before an upgrade. It limits a queue to a few priorities: a list of names allows
+   * For queues with jobs of 0.5.0. It limits a queue to a few priorities: a list of names allows
    * 1 to 7, and an object gives up to seven values for each queue. Every process needs the same.
    */
   readonly priorities?: readonly string[] | Readonly<Record<string, readonly number[]>>;

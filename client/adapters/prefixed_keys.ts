@@ -1,9 +1,7 @@
-// Lists and clears the keys of an adapter's prefix. Rule: a handle or a broker without `clear` is
-// served too, key by key.
+// Lists and clears the keys of an adapter's prefix.
 
-import type { CacheHandle, FullCacheHandle } from "../cache/cache_handle.ts";
+import type { CacheHandle } from "../cache/cache_handle.ts";
 import type { storeCalls } from "../cache/fail_fast.ts";
-import { UnsupportedError } from "../errors/classes.ts";
 
 type StoreCall = ReturnType<typeof storeCalls>;
 
@@ -23,17 +21,10 @@ export async function* keyPages(
 
 /** Deletes the entries whose keys begin with `prefix`. */
 export async function clearPrefix(
-  cache: CacheHandle & Partial<Pick<FullCacheHandle, "clear">>,
+  cache: CacheHandle,
   prefix: string,
   call: StoreCall,
 ): Promise<void> {
-  try {
-    // The adapter's timeout is for one request, and `clear` makes as many as it needs.
-    if (await call(async () => await cache.clear?.({ prefix })) !== undefined) return;
-  } catch (error) {
-    if (!(error instanceof UnsupportedError)) throw error;
-  }
-  const remove = (key: string) =>
-    call((limit) => cache.delete(key, { idempotentRetry: true, ...limit }));
-  for await (const keys of keyPages(cache, prefix, call)) await Promise.all(keys.map(remove));
+  // The adapter's timeout is for one request, and `clear` makes as many as it needs.
+  await call(() => cache.clear({ prefix }));
 }

@@ -209,11 +209,7 @@ export class AdminClient implements Disposable {
     return this.#rest.get("/v1/system/raft");
   }
 
-  /**
-   * Lists the cluster's problems, the most urgent first. Needs `node.view` over the cluster. The
-   * status is 404 if the responding member is too old to support this call, and 503 if only the
-   * Raft leader is too old.
-   */
+  /** Lists the cluster's problems, the most urgent first. Needs `node.view` over the cluster. */
   async findings(): Promise<readonly Finding[]> {
     return (await this.#rest.get<{ items: Finding[] }>("/v1/fleet/findings")).items;
   }

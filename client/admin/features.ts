@@ -40,7 +40,7 @@ export interface Features {
    * Every `AdminClient` has this method.
    * @throws {AdminError} a serving broker lacks one of them, so none was enabled
    */
-  finalizeAll?(options?: { dryRun?: boolean }): Promise<{ readonly features: readonly string[] }>;
+  finalizeAll(options?: { dryRun?: boolean }): Promise<{ readonly features: readonly string[] }>;
 }
 
 const FEATURES = "/v1/fleet/features";

@@ -82,8 +82,8 @@ export interface ShardCopies extends ShardKey {
 
 /** How the replicas of durable shards are spread over the machines. */
 export interface Balance {
-  /** `off` until the feature `deno_replica_balance` is finalized or a machine is added. */
-  readonly state: "off" | "paused" | "moving" | "resting";
+  /** Whether replicas are being moved. */
+  readonly state: "paused" | "moving" | "resting";
   /** What the machines still lack of their shares; 0 if there is no move to make. */
   readonly remainingBytes: number;
   /** What each machine holds, and in `shareBytes` what it would if all disks were equally full. */
@@ -101,8 +101,8 @@ export interface ReplicationReport {
   readonly underReplicated: number;
   /** One entry per shard. */
   readonly items: readonly ShardCopies[];
-  /** The data on each machine; control planes up to 0.6.0 do not report it. */
-  readonly balance?: Balance;
+  /** The data on each machine. */
+  readonly balance: Balance;
 }
 
 /** Placement. Needs `node.view` over the cluster, and `node.manage` to pause it. */

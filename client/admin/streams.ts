@@ -54,7 +54,7 @@ export interface StreamSpec {
   /** Default `modulo`, or `jumpHash` once the fleet feature `jump_hash_routing` is enabled. */
   readonly keyMapping?: KeyMapping;
   /**
-   * `compact` retains every record regardless of retention limits. Needs the feature `deno_kafka`.
+   * `compact` retains every record regardless of retention limits.
    */
   readonly cleanupPolicy?: "compact";
 }

@@ -106,8 +106,7 @@ async function inTurn<Result>(
 ): Promise<Result> {
   if (core.closed) throw clientClosed(CLEAR);
   guard.client = core.hooks;
-  let begin!: () => void;
-  const begun = new Promise<void>((resolve) => begin = resolve);
+  const { promise: begun, resolve: begin } = Promise.withResolvers<void>();
   const barrier = turns.barrier(prefix, begin);
   try {
     await guard.wait(begun);

@@ -121,18 +121,9 @@ test("no counter request is sent to a broker that does not support counters", as
   await assertRejects(() => counters.get("k"), ClosedError);
 });
 
-test("a counter's TTL or delete is unsupported on an older broker or cluster", async () => {
-  for (const isFleet of [false, true]) {
-    const types = ["deno.counter_add_expiring", "deno.counter_delete"] as const;
-    await using broker = await ScriptedBroker.start(on(types, (stream, { type, request_id }) => {
-      if (isFleet) stream.refuse("feature_not_enabled", "fatal", "off");
-      else stream.send({ type: "unsupported", request_type: type, request_id });
-    }));
-    await using client = await connectTo(broker);
-    const counters = client.counters("sessions");
-    await assertRejects(() => counters.add("k", 1, { ttlMs: 0 }), InvalidArgumentError);
-    await assertRejects(() => counters.add("k", 1, { ttlMs: 1000 }), UnsupportedError);
-    await assertRejects(() => counters.delete("k"), UnsupportedError);
-    assertEquals(await counters.get("k"), null);
-  }
+test("a counter's TTL must be positive", async () => {
+  await using broker = await ScriptedBroker.start();
+  await using client = await connectTo(broker);
+  const counters = client.counters("sessions");
+  await assertRejects(() => counters.add("k", 1, { ttlMs: 0 }), InvalidArgumentError);
 });

@@ -10,8 +10,7 @@ export class PendingWrites {
 
   /** Runs a write. It counts as pending from before its first request until it has settled. */
   async run<Result>(write: () => Promise<Result>): Promise<Result> {
-    let end!: () => void;
-    const ended = new Promise<void>((resolve) => end = resolve);
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     this.#writes.add(ended);
     try {
       return await write();

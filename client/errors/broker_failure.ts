@@ -1,7 +1,7 @@
 // Maps a broker's error response to an error class, by code and retry class. Text is matched only
-// here, and only if the broker is too old to send a code (spec/client.md §4, rules 1 and 2).
+// here, and only if the response has no code (spec/client.md §4, rules 1 and 2).
 
-import { type JobFailure, retryFromText } from "@felix/wire";
+import { retryFromText } from "@felix/wire";
 import {
   AuthError,
   ClosedError,
@@ -19,7 +19,7 @@ import type { ErrorDetail, FelixErrorInit, RetryClass } from "./felix_error.ts";
 /** A broker's error response as received. */
 export interface BrokerRefusal {
   readonly message: string;
-  /** The error code; absent if the broker is too old to send codes. */
+  /** The error code; absent if the stream has not negotiated codes. */
   readonly code?: string | undefined;
   readonly retry?: string | undefined;
   readonly reason?: string | undefined;
@@ -102,11 +102,6 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
 export function howToCreate(kind: string): string {
   return `; create it with \`felix ${kind} create\`, or with { create: true } in the client, ` +
     "which creates each name only once; on a standalone broker, list it in the catalog file";
-}
-
-/** Whether a job's attempt failed because its claim expired. */
-export function hasLapsed({ lapsed, text }: JobFailure): boolean {
-  return lapsed ?? text.startsWith("the claim expired");
 }
 
 /** The error of a call on a closed client. */

@@ -2,7 +2,7 @@
 // and retry class. The retry class always takes precedence.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
-import { errorFromRefusal, hasLapsed, readRetryClass } from "./broker_failure.ts";
+import { errorFromRefusal, readRetryClass } from "./broker_failure.ts";
 import * as classes from "./classes.ts";
 import { FelixError } from "./felix_error.ts";
 
@@ -114,10 +114,4 @@ Deno.test("errors keep their cause and name their class", () => {
   assertEquals(error.detail, { phase: "dial" });
   assertEquals(error.attempts, 1);
   assert(error.retryable);
-});
-
-Deno.test("an attempt's text shows an expired claim only if the broker sends no flag", () => {
-  const failure = { attempt: 1, at_ms: 0n, text: "the claim expired at the insurer" };
-  const failures = [{ ...failure, lapsed: false }, { ...failure, text: "", lapsed: true }, failure];
-  assertEquals(failures.map(hasLapsed), [false, true, true]);
 });

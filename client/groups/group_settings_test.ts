@@ -8,7 +8,7 @@ import { connectTo } from "../testing/fixture.ts";
 import { on } from "../testing/scripts.ts";
 import { resolveWorker } from "./worker/worker_options.ts";
 
-test("an older broker gets no poll of a member that needs order or filters", async () => {
+test("a member that needs order or filters does not poll where they are unsupported", async () => {
   let polls = 0;
   await using broker = await ScriptedBroker.start(
     on(["deno.group_join", "group_poll"], (stream, { type, request_id }) => {
@@ -20,27 +20,12 @@ test("an older broker gets no poll of a member that needs order or filters", asy
   await using client = await connectTo(broker);
   for (const settings of [{ ordered: true }, { subjects: ["a"] }]) {
     const group = client.group("orders", "views", settings);
-    await assertRejects(() => group.poll(), UnsupportedError, "deno_group_settings");
-    await assertRejects(() => group.consume(() => {}).done, UnsupportedError, "0.7.0");
+    await assertRejects(() => group.poll(), UnsupportedError);
+    await assertRejects(() => group.consume(() => {}).done, UnsupportedError);
   }
   assertEquals(polls, 0);
   await client.group("orders", "views", { ordered: false }).poll({ waitMs: 0 });
   assertEquals(polls, 1);
-});
-
-test("a broker that would ignore the order by shard is not asked for it", async () => {
-  let joins = 0;
-  await using broker = await ScriptedBroker.start(
-    on(["deno.group_join"], (stream, { request_id }) => {
-      joins++;
-      stream.send({ type: "cache_ok", request_id });
-    }),
-  );
-  await using client = await connectTo(broker);
-  const group = client.group("orders", "views", { ordered: "shard" });
-  await assertRejects(() => group.poll(), UnsupportedError, "deno_0_8");
-  await assertRejects(() => group.consumeBatch(() => {}).done, UnsupportedError, "0.8.0");
-  assertEquals(joins, 0);
 });
 
 Deno.test("the back-off of an ordered group has a lower default limit", () => {

@@ -205,10 +205,6 @@ export interface GroupHandle {
     handler: (claim: Claim, context: HandlerContext) => HandlerResult | Promise<HandlerResult>,
     options?: ConsumeOptions,
   ): GroupWorker;
-}
-
-/** A `GroupHandle` that can also consume batches. Every group of a client is one. */
-export interface BatchGroupHandle extends GroupHandle {
   /**
    * Like `consume`, but passes many records to one call, sorted by shard and offset. Returning acks
    * them all, and throwing fails them all. If the handler returns an array with one item for each

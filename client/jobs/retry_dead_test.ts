@@ -1,17 +1,19 @@
-// Dead jobs are retried one by one where a broker has no request for many.
+// Dead jobs are retried in batches.
 
 import { assertEquals } from "@std/assert";
-import { UnsupportedError } from "../errors/classes.ts";
+import { JOB_LIMITS } from "@felix/wire";
 import type { QueueLink } from "./queue_link.ts";
 import { retryDead } from "./retry_dead.ts";
 
-Deno.test("an older broker gets a redrive for each dead job", async () => {
-  const dead = Array.from({ length: 150 }, (_, at) => BigInt(at));
-  const asked: bigint[] = [];
-  const refusal = new UnsupportedError({ message: "", operation: "", feature: "deno.job_retry" });
+Deno.test("every dead job is asked for once, and only those that were retried count", async () => {
+  const dead = Array.from({ length: JOB_LIMITS.batch + 50 }, (_, at) => BigInt(at));
+  const asked: bigint[][] = [];
   const link = {
-    ask: () => Promise.reject(refusal),
-    redrive: ({ offset }: { offset: bigint }) => Promise.resolve(asked.push(offset) > 1),
+    ask(_shard: number, _type: string, { offsets }: { offsets: bigint[] }) {
+      asked.push(offsets);
+      return Promise.resolve({ offsets: offsets.slice(1) });
+    },
   };
-  assertEquals([await retryDead(link as unknown as QueueLink, 0, dead, {}), asked], [149, dead]);
+  assertEquals(await retryDead(link as unknown as QueueLink, 0, dead, {}), dead.length - 2);
+  assertEquals([asked.length, asked.flat()], [2, dead]);
 });

@@ -26,14 +26,14 @@ export function batching<Data, Result>(
   const runBatch = async (batch: readonly Queued[]): Promise<void> => {
     const jobs: (Job<Data> | undefined)[] = [];
     const arrivals: Promise<void>[] = [];
-    let callWhen: (allJoined: Promise<unknown>) => void;
-    const outcomes = new Promise((resolve) => callWhen = resolve).then(() => callHandler());
+    const { promise: allJoined, resolve: callWhen } = Promise.withResolvers<unknown>();
+    const outcomes = allJoined.then(() => callHandler());
     const runs = batch.map((each, at) => {
       const { shard, offset, origin } = each.held.claim as FelixClaim;
       const ref = positionId(shard, offset, origin);
       if (joins.has(ref)) return release(each);
-      let arrive: () => void;
-      arrivals.push(new Promise((resolve) => arrive = resolve));
+      const { promise: arrival, resolve: arrive } = Promise.withResolvers<void>();
+      arrivals.push(arrival);
       joins.set(ref, async (job) => {
         jobs[at] = job;
         arrive();

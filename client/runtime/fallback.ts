@@ -18,7 +18,7 @@ const TCP_ONLY_MS = 60_000;
 /** How long an address is dialled over TCP only, after a fallback whose TLS handshake failed. */
 const TCP_ONLY_AFTER_FAILURE_MS = 2000;
 
-/** Tries TCP first, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */
+/** Tries TCP first, then QUIC for ports without a TCP listener, such as the ALPN port. */
 export function tcpFirst(tcp: Dialer, quic: Dialer, aloneMs = TCP_ALONE_MS): Dialer {
   // Fall back to QUIC after any TCP failure, because the TCP port may belong to another program.
   return { connect: (options) => race(options, tcp, quic, aloneMs, () => false) };

@@ -25,7 +25,7 @@ export function builtin<Name extends keyof Builtins>(name: Name, advice: string)
   const runtime = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
   const module = runtime.process?.getBuiltinModule?.(name);
   if (module !== undefined) return module as Builtins[Name];
-  const message = `${name} needs Deno, Bun, or Node 20.16 or later: ${advice}`;
+  const message = `${name} needs Deno, Node or Bun: ${advice}`;
   throw new UnsupportedError({ message, operation: "admin", feature: name }, "runtime_unsupported");
 }
 

@@ -11,9 +11,7 @@ export interface TokenLife {
 /** A JWT's claims, unverified; `null` if they cannot be read. */
 export function claimsOf(token: string): Readonly<Record<string, unknown>> | null {
   try {
-    const payload = token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/");
-    const letters = atob(payload);
-    const bytes = new Uint8Array(letters.length).map((_, at) => letters.charCodeAt(at));
+    const bytes = Uint8Array.fromBase64(token.split(".")[1]!, { alphabet: "base64url" });
     const claims: unknown = JSON.parse(new TextDecoder().decode(bytes));
     return typeof claims === "object" ? claims as Record<string, unknown> : null;
   } catch {

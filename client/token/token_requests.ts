@@ -35,14 +35,11 @@ export class TokenRequests {
   /** The provider's token. @throws {AuthError} */
   async get(): Promise<string> {
     const abort = new AbortController();
-    // Node 20 has no `Promise.withResolvers`.
-    let cancel!: (reason: string) => void;
-    const cancelled = new Promise<never>((_, reject) => {
-      cancel = (reason) => {
-        abort.abort(new Error(reason));
-        reject(abort.signal.reason);
-      };
-    });
+    const { promise: cancelled, reject } = Promise.withResolvers<never>();
+    const cancel = (reason: string): void => {
+      abort.abort(new Error(reason));
+      reject(abort.signal.reason);
+    };
     const stopTimer = backgroundTimeout(() => cancel("it did not respond in time"), TIMEOUT_MS);
     this.#cancels.add(cancel);
     const failure = this.#failure;

@@ -1,7 +1,7 @@
 // A stream's handle with typed values, as a layer over the plain one (spec/client.md §21). Rule:
 // an invalid record is delivered like any other, and only its `data` throws.
 
-import type { BatchGroupHandle } from "../groups/group_types.ts";
+import type { GroupHandle } from "../groups/group_types.ts";
 import { DECODE } from "../groups/worker/entity_runs.ts";
 import type { ClaimHandler } from "../groups/worker/worker_types.ts";
 import { checkHandler } from "../groups/worker/worker_options.ts";
@@ -194,7 +194,7 @@ function typedSharded<Data>(
   );
 }
 
-function typedGroup<Data>(group: BatchGroupHandle, decode: Decode<Data>): types.TypedGroup<Data> {
+function typedGroup<Data>(group: GroupHandle, decode: Decode<Data>): types.TypedGroup<Data> {
   return overlay(
     group,
     {

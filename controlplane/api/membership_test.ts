@@ -1,7 +1,7 @@
 // Broker registration, heartbeats and reports over HTTP (spec/controlplane.md §7, §8).
 
+import { BASELINE_FEATURES } from "@felix/service/internal";
 import { assertEquals } from "@std/assert";
-import { MACHINE_ADDED } from "../state/machine_marks.ts";
 import { shardKey } from "../state/metadata.ts";
 import { placedApi } from "./testing/placed_fixture.ts";
 
@@ -185,17 +185,18 @@ Deno.test("a drain or removal outlasts restarts until an activation or deletion"
   assertEquals(await restart(), "live");
 });
 
-Deno.test("balancing begins with a new machine or a finalize, but not an upgrade", async () => {
-  const { api, manager } = await placedApi([]);
-  const isOn = () => api.placement.input().balancesReplicas;
-  assertEquals(isOn(), true, "the second broker joined a cluster that had shards");
-  await api.store.write({ op: "set_cluster_setting", name: MACHINE_ADDED, value: null });
-  const feature = "deno_replica_balance";
-  for (const { node_id, spec, status: { store_id } } of [...api.store.state.nodes.values()]) {
-    await api.ask("POST /v1/nodes", manager, { node_id, ...spec, store_id, features: [feature] });
+Deno.test("an upgraded cluster enables the baseline once all its brokers have it", async () => {
+  const { api, manager, viewer } = await placedApi([]);
+  const outdated = async () =>
+    (await api.ask("GET /v1/fleet/findings", viewer)).body.items
+      .filter(({ code }: { code: string }) => code === "broker_outdated").length;
+  const enabled = () => [...api.store.state.features.entries()].map(([name]) => name);
+  const nodes = [...api.store.state.nodes.values()];
+  for (const [upgraded, { node_id, spec, status: { store_id } }] of nodes.entries()) {
+    assertEquals([enabled(), await outdated()], [[], nodes.length - upgraded]);
+    const features = [...BASELINE_FEATURES, "deno_0_12"];
+    await api.ask("POST /v1/nodes", manager, { node_id, ...spec, store_id, features });
+    await api.placement.pass();
   }
-  await api.placement.pass();
-  assertEquals(isOn(), false);
-  await api.store.write({ op: "finalize_fleet_feature", feature });
-  assertEquals(isOn(), true);
+  assertEquals([enabled(), await outdated()], [BASELINE_FEATURES.toSorted(), 0]);
 });

@@ -1,6 +1,6 @@
 // Brokers over HTTP: status, filters and lifecycle transitions. See spec/controlplane.md §7.4-§7.6.
 
-import { FLEET_FEATURES } from "@felix/service/internal";
+import { FEATURE_NAMES } from "@felix/service/internal";
 import { assertEquals } from "@std/assert";
 import type { NodeSpec } from "../model/records.ts";
 import { specOf } from "../state/testing/machine_fixture.ts";
@@ -115,7 +115,7 @@ Deno.test("a fleet feature can be enabled only if all serving brokers support it
 
 Deno.test("finalizing all enables what a new cluster does, or nothing", async () => {
   const { api, viewer, manager } = await open();
-  const all = FLEET_FEATURES.map(({ name }) => name);
+  const all = [...FEATURE_NAMES];
   const register = (features: string[]) =>
     api.ask("POST /v1/nodes", manager, {
       node_id: "n9",

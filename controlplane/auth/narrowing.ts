@@ -61,7 +61,7 @@ export function checkNarrowing(tenant: string, narrowing: Narrowing): void {
     }
   }
   if (permissions === undefined) return;
-  // Require `requested: []` with `permissions`: an older control plane ignores `permissions`, and
+  // Require `requested: []` with `permissions`: a control plane that does not know `permissions`
   // then grants nothing instead of everything.
   if (requested?.length !== 0 || (resources?.length ?? 0) > 0) {
     const rule = "`permissions` needs `requested` to be [] and no `resources`";

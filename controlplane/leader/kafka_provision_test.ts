@@ -1,11 +1,6 @@
-// Kafka broker ids, group caches, topic names, and the settings that need a fleet feature.
+// Kafka broker ids, group caches, topic names, and the settings of topics and caches.
 
-import {
-  CACHE_LIMITS_FEATURE,
-  KAFKA_CONFIGS_FEATURE,
-  KAFKA_FEATURE,
-  KAFKA_GROUPS,
-} from "@felix/service";
+import { KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
 import { assertEquals } from "@std/assert";
 import { TestApi } from "../api/testing/api_fixture.ts";
 import { createSigningKey } from "../auth/signing_keys.ts";
@@ -14,7 +9,6 @@ import { levelOf } from "../state/command_level.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
 import { specOf } from "../state/testing/machine_fixture.ts";
 import { provisionKafka } from "./kafka_provision.ts";
-import { LeaderRequests } from "./leader_requests.ts";
 
 const STREAMS = "/v1/tenants/t1/namespaces/ns/streams";
 const TOPIC = {
@@ -94,7 +88,7 @@ Deno.test("each tenant gets a Kafka group cache once enough brokers can host it"
   assertEquals(caches(), [["t1", 3], ["t2", 3]]);
 });
 
-Deno.test("an upgraded cluster has no Kafka metadata until the feature is finalized", async () => {
+Deno.test("an upgraded cluster has no Kafka metadata until all its brokers support it", async () => {
   const { api, store, ask, provision, caches } = await open(registration(1, false, []));
   await ask(`POST ${STREAMS}`, TOPIC);
   await api.placement.pass();
@@ -102,9 +96,7 @@ Deno.test("an upgraded cluster has no Kafka metadata until the feature is finali
   await provision();
   assertEquals(caches(), []);
   const compact = { ...TOPIC, stream: "b", cleanup_policy: "compact" };
-  assertEquals((await ask(`POST ${STREAMS}`, compact)).body.code, "not_finalized");
-
-  await store.write({ op: "finalize_fleet_feature", feature: KAFKA_FEATURE });
+  await api.placement.pass();
   await provision();
   assertEquals(caches().length, 2);
   assertEquals((await ask(`POST ${STREAMS}`, compact)).body.cleanup_policy, "compact");
@@ -124,42 +116,28 @@ Deno.test("a topic's Kafka settings change one by one, and survive a repeated cr
   assertEquals((await ask(`PATCH ${STREAMS}/a`, { kafka_max_message_bytes: -1 })).status, 400);
 });
 
-Deno.test("a topic's other configs are stored only once their feature is finalized", async () => {
-  const { api, store, ask } = await open(registration(1, false, []));
+Deno.test("a topic's other configs survive a repeated create", async () => {
+  const { ask } = await open(registration(1, false, []));
   await ask(`POST ${STREAMS}`, TOPIC);
-  await api.placement.pass();
   const configs = { kafka_configs: { "segment.ms": "5" } };
-  const created = await ask(`POST ${STREAMS}`, { ...TOPIC, stream: "b", ...configs });
-  const patched = await ask(`PATCH ${STREAMS}/a`, configs);
-  assertEquals([created.body.code, patched.body.code], ["not_finalized", "not_finalized"]);
-  await store.write(registration(1, false, [KAFKA_CONFIGS_FEATURE]));
-  await store.write({ op: "finalize_fleet_feature", feature: KAFKA_CONFIGS_FEATURE });
   await ask(`PATCH ${STREAMS}/a`, configs);
   assertEquals((await ask(`POST ${STREAMS}`, TOPIC)).body.kafka_configs, configs.kafka_configs);
 });
 
-Deno.test("a cache's limit is stored only once its feature is finalized", async () => {
-  const { api, store, ask } = await open(registration(1, false, []));
+Deno.test("a cache's limit survives a repeated create, and can be removed", async () => {
+  const { ask } = await open(registration(1, false, []));
   const [all, cache] = ["/v1/tenants/t1/namespaces/ns/caches", { cache: "a", display_name: "" }];
   await ask(`POST ${all}`, cache);
-  await api.placement.pass();
-  const limit = { max_bytes: 500 };
-  const created = await ask(`POST ${all}`, { ...cache, cache: "b", ...limit });
-  const patched = await ask(`PATCH ${all}/a`, limit);
-  assertEquals([created.body.code, patched.body.code], ["not_finalized", "not_finalized"]);
-  await store.write(registration(1, false, [CACHE_LIMITS_FEATURE]));
-  await store.write({ op: "finalize_fleet_feature", feature: CACHE_LIMITS_FEATURE });
-  await ask(`PATCH ${all}/a`, limit);
+  await ask(`PATCH ${all}/a`, { max_bytes: 500 });
   assertEquals((await ask(`POST ${all}`, cache)).body.max_bytes, 500, "created again, without");
   assertEquals((await ask(`POST ${all}`, { ...cache, max_bytes: 7 })).status, 409);
   assertEquals((await ask(`PATCH ${all}/a`, { max_bytes: 0 })).status, 400);
   assertEquals((await ask(`PATCH ${all}/a`, { max_bytes: null })).body.max_bytes, null);
 });
 
-/** A cluster with the topic `a`, which can store configs. */
+/** A cluster with the topic `a`. */
 async function withTopic(settings: object = {}) {
-  const opened = await open(registration(1, false, [KAFKA_CONFIGS_FEATURE]));
-  await opened.store.write({ op: "finalize_fleet_feature", feature: KAFKA_CONFIGS_FEATURE });
+  const opened = await open(registration(1, false));
   await opened.ask(`POST ${STREAMS}`, { ...TOPIC, ...settings });
   return { ...opened, patch: (body: object) => opened.ask(`PATCH ${STREAMS}/a`, body) };
 }
@@ -186,15 +164,13 @@ Deno.test("simultaneous patches of a topic through two instances are merged", as
   assertEquals((await patch({ kafka_configs: null })).body.kafka_configs, null);
 });
 
-Deno.test("a new retention limit removes its config, also under an earlier leader", async () => {
-  const { store, patch } = await withTopic({
+Deno.test("a new retention limit removes its config", async () => {
+  const { patch } = await withTopic({
     retention: { max_age_seconds: 2, max_size_bytes: 7 },
     kafka_configs: { "retention.ms": "1500", "retention.bytes": "7" },
   });
   const { body } = await patch({ retention: { max_age_seconds: 600, max_size_bytes: 7 } });
   assertEquals(body.kafka_configs, { "retention.bytes": "7" });
-  // A leader that knows no requests.
-  new LeaderRequests(store);
   assertEquals((await patch({ retention: { max_age_seconds: 600 } })).body.kafka_configs, null);
 });
 

@@ -38,24 +38,13 @@ export class LeaderRequests {
     };
   }
 
-  /** Like `add`, but this instance runs the handler if the leader is too old to know it. */
-  addOrAnswer<Question, Result>(
-    name: string,
-    answer: (question: Question) => Promise<Result>,
-  ): (question: Question) => Promise<Result> {
-    const ask = this.add(name, answer);
-    return (question) =>
-      ask(question).catch((error) => {
-        if (!(error instanceof StoreUnavailable) || error.message !== unknown(name)) throw error;
-        return answer(question);
-      });
-  }
-
   async #answer(bytes: Uint8Array): Promise<Answer> {
     const { name, question } = JSON.parse(new TextDecoder().decode(bytes));
     const answer = this.#answers.get(name);
     // An unknown request name means that this leader runs an older build (a rolling upgrade).
-    if (answer === undefined) return { unavailable: true, message: unknown(name) };
+    if (answer === undefined) {
+      return { unavailable: true, message: `the leader does not support ${name}` };
+    }
     try {
       return { ok: await answer(question) };
     } catch (error) {
@@ -67,11 +56,6 @@ export class LeaderRequests {
       throw error;
     }
   }
-}
-
-/** The response to an unknown request; the text is the same in every release. */
-function unknown(name: string): string {
-  return `the leader does not support ${name}`;
 }
 
 function encode(value: unknown): Uint8Array {

@@ -115,16 +115,11 @@ export class OperatorRequests {
     );
     this.adopt = desk.add("adopt", (request: AdoptRequest) => this.#adopt(request));
     this.evict = desk.add("evict", (request: EvictRequest) => this.#evict(request));
-    this.abandon = desk.add(
-      "abandon",
-      // Members on an earlier release send a bare shard key instead of an `AbandonRequest`.
-      (asked: AbandonRequest | ShardKey) => {
-        const { key, kept } = "key" in asked ? asked : { key: asked, kept: null };
-        return this.#carryOut((input) =>
-          kept === null ? abandonShard(input, key) : keepReplica(input, key, kept)
-        );
-      },
-    );
+    this.abandon = desk.add("abandon", ({ key, kept }: AbandonRequest) => {
+      return this.#carryOut((input) =>
+        kept === null ? abandonShard(input, key) : keepReplica(input, key, kept)
+      );
+    });
   }
 
   async #adopt(request: AdoptRequest): Promise<Adoption> {

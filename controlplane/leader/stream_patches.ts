@@ -22,7 +22,7 @@ export type PatchStream = (request: PatchRequest) => Promise<Stream>;
 /** Registers the leader's handler, and returns the function that any instance calls. */
 export function answerStreamPatches(desk: LeaderRequests, store: MetadataStore): PatchStream {
   let turn: Promise<unknown> = Promise.resolve();
-  return desk.addOrAnswer("patch_stream", (request: PatchRequest) => {
+  return desk.add("patch_stream", (request: PatchRequest) => {
     const patched = turn.then(() => write(store, request));
     turn = patched.catch(() => {});
     return patched;

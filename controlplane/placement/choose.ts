@@ -131,7 +131,6 @@ export function chooseNext<T extends { readonly id: string }>(
   );
   // New shards are spread by count: they are empty, so one machine would stay the emptiest for all.
   const loadOf = ({ id }: T): number => {
-    if (!fleet.balancesReplicas) return 0;
     if (shard.assignment !== undefined) return fillOf(fleet.loads.of(id));
     return Number((fleet.broker(id)?.roles ?? 0) >= fleet.cap);
   };

@@ -111,8 +111,6 @@ export class Fleet {
   readonly loads: MachineLoads;
   /** The machines that take durable replicas, each with its workers that do. */
   readonly storing: ReadonlyMap<MachineLoad, readonly Broker[]>;
-  /** Whether replicas are spread by size. */
-  readonly balancesReplicas: boolean;
 
   constructor(input: PlacementInput, shards: readonly Shard[]) {
     const all = brokers(input);
@@ -142,7 +140,6 @@ export class Fleet {
     this.loads = new MachineLoads(input, shards);
     const withStorage = this.#eligible.filter(({ hasStorage }) => hasStorage);
     this.storing = Map.groupBy(withStorage, ({ id }) => this.loads.of(id));
-    this.balancesReplicas = input.balancesReplicas ?? false;
   }
 
   /** The bytes that a machine would hold if all disks were equally full. */

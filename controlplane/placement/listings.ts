@@ -70,7 +70,7 @@ export interface ReplicationItem extends ShardKey {
 
 /** How durable replicas are spread over the machines. */
 export interface Balance {
-  readonly state: "off" | "paused" | "moving" | "resting";
+  readonly state: "paused" | "moving" | "resting";
   /** What the machines lack of their shares, while there is a move to make. */
   readonly remaining_bytes: number;
   readonly machines: readonly {
@@ -215,7 +215,6 @@ export function describeBalance(input: PlacementInput): Balance {
     const share_bytes = fleet.shareBytes(fleet.loads.of(machine));
     return { machine, replicas: own.length, bytes, share_bytes };
   });
-  if (!input.balancesReplicas) return { state: "off", remaining_bytes: 0, machines };
   const hasWork =
     input.assignments.some((each) => each.move_reason === "balance" && isRelocating(each)) ||
     atOnce(nextReplacement(pass, shards)) !== undefined;

@@ -1,18 +1,16 @@
 // What placement remembers about machines across their restarts: which are drained or being
-// removed, and whether one was added (spec/controlplane.md §7.4, §9.12). All are rows of the
-// settings table, which members of earlier releases store too, so that a cluster can still return
-// to such a release.
+// removed (spec/controlplane.md §7.4). Each mark is a row of the settings table.
 
 import { machineOf } from "@felix/service";
 import type { SettingCommand } from "./command.ts";
 import type { Metadata } from "./metadata.ts";
 
 const DRAINED = "drained_node.";
-/** The value of a drain's row once the broker is being removed. 0.7.0 reads it as any drain. */
+/** The value of a drain's row once the broker is being removed. */
 const REMOVAL = 2;
 
-/** The row that records that a machine has joined a cluster that had shards. */
-export const MACHINE_ADDED = "machine_added";
+/** A row that clusters and backups of earlier releases may hold; nothing reads its value. */
+const MACHINE_ADDED = "machine_added";
 
 /** The command that records the drain of broker `id`, or its end. */
 export function drainMark(id: string, isDrained: boolean): SettingCommand {

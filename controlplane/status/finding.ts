@@ -14,6 +14,7 @@ export const SEVERITIES = {
   disk_full: "critical",
   certificate_expired: "critical",
   ca_expired: "critical",
+  broker_outdated: "critical",
   member_unreachable: "warning",
   member_joining: "warning",
   broker_down: "warning",

@@ -1,5 +1,6 @@
 // Which problems (findings) are reported for a cluster; a healthy one under load has none.
 
+import { BASELINE_FEATURES } from "@felix/service/internal";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { placedApi } from "../api/testing/placed_fixture.ts";
 import { FleetHealth } from "../leader/fleet_health.ts";
@@ -144,10 +145,10 @@ Deno.test("the advice on low memory names the broker's memory before a single bu
 Deno.test("mixed versions and disagreeing broker clocks are reported", () => {
   const { found, codes } = healthy();
   const versions = new Map([["a", { version: "1" }], ["b", { version: "2" }]]);
-  const findings = found({ health: versions, pendingFeatures: ["head_trim"] });
+  const findings = found({ health: versions, pendingFeatures: ["deno_0_12"] });
   assertEquals(findings.map(({ severity, code, command }) => [severity, code, command]), [
     ["notice", "versions_differ", undefined],
-    ["notice", "feature_not_finalized", "felix feature finalize head_trim"],
+    ["notice", "feature_not_finalized", "felix feature finalize deno_0_12"],
   ]);
   const clock = { offset_ms: null, is_wrong: false };
   const health = new Map(["a", "b", "c"].map((id) => [id, { clock }]));
@@ -217,7 +218,7 @@ Deno.test("one replica on three machines is a warning that names the update", ()
 });
 
 Deno.test("one replica in a cluster that does not replicate names the fleet feature", async () => {
-  const { api, manager, viewer } = await placedApi([]);
+  const { api, manager, viewer } = await placedApi(BASELINE_FEATURES);
   const node = { node_id: "n3", advertise_addr: "10.0.0.3:5001", region: "local" };
   await api.ask("POST /v1/nodes", manager, node);
   const key = { tenant_id: "t1", namespace: "ns", stream: "a" };
@@ -248,7 +249,7 @@ Deno.test("streams and caches with an unfinished restore are reported", () => {
 });
 
 Deno.test("the findings route and the metrics both reflect heartbeat reports", async () => {
-  const { api, manager, viewer } = await placedApi(["replicated_streams"]);
+  const { api, manager, viewer } = await placedApi([...BASELINE_FEATURES, "replicated_streams"]);
   const health = { ca_expires_at_millis: api.nowMs + DAY_MS };
   await api.ask("POST /v1/nodes/n2/heartbeat", manager, { incarnation: 1, health });
   const { body } = await api.ask("GET /v1/fleet/findings", viewer);
@@ -258,7 +259,7 @@ Deno.test("the findings route and the metrics both reflect heartbeat reports", a
 });
 
 Deno.test("the age of the last complete backup is a notice, and no part of a backup", async () => {
-  const { api } = await placedApi(["replicated_streams"]);
+  const { api } = await placedApi([...BASELINE_FEATURES, "replicated_streams"]);
   const owner = await api.token("ops", "rbac.policy.manage:cluster:*");
   const { status } = api.options;
   assertEquals(status.figures().backupAgeMs, undefined);

@@ -4,6 +4,7 @@
 
 import type { MemberStatus } from "@felix/raft";
 import { machineOf } from "@felix/service";
+import { BASELINE_FEATURES } from "@felix/service/internal";
 import { CLOCK_TOLERANCE_MS } from "../leader/fleet_health.ts";
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
@@ -70,6 +71,7 @@ export function* brokerFindings(
     if (isUp(node) && node.status.lifecycle === "live" && drained?.has(node_id)) {
       found.push(ofLastResort(node, name));
     }
+    if (isUp(node) && lacksBaseline(node)) found.push(ofOutdated(name));
     if (isUp(node) && impaired?.get(node_id) === "unsteady") found.push(ofUnsteady(name));
     for (const finding of found) {
       const key = `${machineOf(node_id)} ${finding.code}`;
@@ -96,6 +98,18 @@ export function* brokerFindings(
     code: "versions_differ",
     problem: `brokers run different versions: ${each.join("; ")}`,
     advice: "finish the upgrade, one machine at a time",
+  };
+}
+
+function lacksBaseline({ status }: Node): boolean {
+  return BASELINE_FEATURES.some((name) => !status.features?.includes(name));
+}
+
+function ofOutdated(name: string): Observation {
+  return {
+    code: "broker_outdated",
+    problem: `broker ${name} is older than 0.11.0, and cannot read all that newer brokers store`,
+    advice: "stop it now, and start it with this release",
   };
 }
 

@@ -97,9 +97,9 @@ async function tourIn(runtimes: readonly string[], cwd: string, stream = "events
   assertEquals(printed, runtimes.map(() => TOUR_PRINTS));
 }
 
-/** Installs Bun and four versions of Node below `folder`; returns their executables. */
+/** Installs Bun and Node below `folder`; returns their executables. */
 function installRuntimes(folder: string): Promise<string[]> {
-  const specifiers = ["bun@1", "node@20", "node@22", "node@24", "node@26"];
+  const specifiers = ["bun@1", "node@26"];
   return Promise.all(specifiers.map(async (specifier) => {
     const [name, major] = specifier.split("@");
     const prefix = `${folder}/${name}${major}`;
@@ -256,8 +256,8 @@ const ADAPTED = [
   "socket.io@4.8.4",
   "socket.io-adapter@2.5.9",
   "socket.io-client@4.8.4",
-  "@types/node@20.19.43",
-  "typescript@5.9.3",
+  "@types/node@26.6.13",
+  "typescript@7.1.2",
 ];
 
 const ADAPTER_TYPES = `
@@ -389,7 +389,7 @@ Deno.test("the README's commands and the tour work in an empty folder", async (c
     // Until now the optional QUIC package was absent. Install it to test `alpnBroker`, a QUIC-only
     // port like that of an older broker.
     assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
-    await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
+    await run("npm", ["install", "@matrixai/quic@2.0.9"], folder.path);
     for (const runtime of runtimes) await run(runtime, ["check.mjs", "alpnBroker"], folder.path);
   });
 });
@@ -421,7 +421,7 @@ Deno.test("the libraries install together, and their types pass a strict compile
   const names = ["wire", "transport", "client"];
   const packages = names.map((library) => `${ROOT}dist/felix-${library}-${VERSION}.tgz`);
   packages.push(`${ROOT}dist/felix-${VERSION}.tgz`);
-  const compiler = ["typescript@5.9.3", "@types/node@20.19.43"];
+  const compiler = ["typescript@7.1.2", "@types/node@26.6.13"];
   await run("npm", ["install", "--ignore-scripts", ...packages, ...compiler], folder.path);
   for (const library of names) {
     await Deno.stat(`${folder.path}/node_modules/@felix/${library}/LICENSE`);

@@ -1,5 +1,5 @@
 // `deno task test-readme`: types the README's commands in order, in a fresh clone of the last
-// commit and then in an empty folder, and runs the first example of each guide in Node 20.
+// commit and then in an empty folder, and runs the first example of each guide in Node.
 // `--all-runtimes` adds Deno, its older versions and npm 12. Rule: programs run unchanged, and
 // commands only get the arguments in `APPENDED`.
 
@@ -36,10 +36,12 @@ const WITH_NPM = /^## (Install with npm|Workflows)\n/;
 const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.0.0.1:0";
 /** Guides whose first script is part of a web page, or needs a cluster's credentials. */
 const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
-const NODE_20 = ["node@20.20.2", "npm@10.8.2"];
-const NODE_26 = ["node@26.15.1", "npm@12.2.3"];
+const NODE = "node@26.15.1";
+/** The npm that comes with Node, and the newest. */
+const NPM_11 = "npm@11.21.3";
+const NPM_12 = "npm@12.2.3";
 const OLDER_DENOS = ["2.7.14", "2.8.3"];
-const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.14 zod@4.7.3";
+const LIBRARIES = "keyv@6.3.0 cache-manager@8.0.1 bullmq@6.9.14 zod@4.7.3";
 
 /** The terminals of a user in one folder. */
 class Terminals implements AsyncDisposable {
@@ -88,7 +90,7 @@ class Terminals implements AsyncDisposable {
   }
 }
 
-/** The folder with the executables of npm packages such as `node@20`. */
+/** The folder with the executables of npm packages such as `node@26`. */
 async function runtime(...specifiers: string[]): Promise<string> {
   const script = `npm install --silent --prefix . ${specifiers.join(" ")}`;
   const name = specifiers.join("-").replaceAll("@", "-");
@@ -123,7 +125,7 @@ async function firstExamples(): Promise<Map<string, string>> {
 
 Deno.test("the README and the guides work as typed", async (context) => {
   await using base = await temporaryFolder();
-  const commands = `${await runtime(...NODE_20)}:${dirname(Deno.execPath())}`;
+  const commands = `${await runtime(NODE, NPM_11)}:${dirname(Deno.execPath())}`;
   await using clone = new Terminals(`${base.path}/felix`, commands);
   await using app = new Terminals(`${base.path}/app`, commands);
   await run("git", ["clone", "--quiet", ROOT, clone.folder], ".");
@@ -144,9 +146,9 @@ Deno.test("the README and the guides work as typed", async (context) => {
     });
     assert(hasPassed, `the installation with npm ${major} failed`);
   };
-  await install(app, 10);
+  await install(app, 11);
   if (HAS_ALL_RUNTIMES) {
-    await using current = new Terminals(`${base.path}/current`, await runtime(...NODE_26));
+    await using current = new Terminals(`${base.path}/current`, await runtime(NODE, NPM_12));
     await install(current, 12);
     await current.stop();
     await context.step("the project itself allows the dependency, as `npm ci` needs", async () => {

@@ -7,8 +7,8 @@ import { run } from "./run.ts";
 
 const TOOLS = [
   "jest@30.5.2",
-  "typescript@5.9.3",
-  "@types/node@20.19.43",
+  "typescript@7.1.2",
+  "@types/node@26.6.13",
   "esbuild@0.28.2",
   "vite@8.4.6",
 ];
@@ -90,7 +90,7 @@ export async function checkTools(
     await project.tool("jest");
   });
 
-  await context.step("tsc compiles the client with module: commonjs and node16", async () => {
+  await context.step("tsc compiles the client with module: commonjs and nodenext", async () => {
     for (const project of all) {
       const testing = project.name === "@felix/client" ? "" : TESTING_TYPE;
       await project.write("program.ts", importsOf(project.name, "import") + testing + tour + PRINT);
@@ -101,9 +101,9 @@ export async function checkTools(
     const flags = ["--strict", "--target", "es2022", "--lib", "es2022", ...types, ...programs];
     await Promise.all([
       all[0]!.tool("tsc", "--module", "commonjs", ...flags),
-      all[0]!.tool("tsc", "--module", "node16", "--noEmit", ...flags),
+      all[0]!.tool("tsc", "--module", "nodenext", "--noEmit", ...flags),
     ]);
-    // With this flag Node loads the CommonJS build, as versions before 20.19 do.
+    // With this flag Node loads the CommonJS build, as Jest does.
     for (const flags of [[], ["--no-experimental-require-module"]]) {
       for (const { path } of all) {
         assertEquals(await run("node", [...flags, "program.js"], path), PRINTED);
@@ -153,7 +153,7 @@ const [script] = readdirSync("dist/assets").filter((name) => name.startsWith("in
 const page = {
   document: { createElement: () => ({ relList: { supports: () => true } }) },
   AbortController, AbortSignal, EventTarget, TextDecoder, TextEncoder, URL,
-  atob, btoa, clearInterval, clearTimeout, crypto, performance, queueMicrotask,
+  clearInterval, clearTimeout, crypto, performance, queueMicrotask,
   setInterval, setTimeout,
 };
 runInNewContext(readFileSync("dist/assets/" + script, "utf8"), page);

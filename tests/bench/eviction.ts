@@ -2,7 +2,7 @@
 // miss, beside Redis with `allkeys-lru` and room for as many entries. Redis samples its keys and
 // times them to the second, so an exact LRU is computed too, as the best that it could do.
 
-import type { FullCacheHandle } from "@felix/client";
+import type { CacheHandle } from "@felix/client";
 import { Redis } from "ioredis";
 import { Random } from "../simulation/random.ts";
 import { connectTo } from "../support/dev_client.ts";
@@ -100,12 +100,12 @@ async function onFelix(trace: readonly string[], room: number, transport: "quic"
   });
   await using probe = await DevBroker.start({ durable: true });
   await using probing = await connectTo(probe, { transport });
-  const sample = probing.cache("sessions") as FullCacheHandle;
+  const sample = probing.cache("sessions") as CacheHandle;
   await sample.put(keyOf(0), VALUE);
   const catalog = catalogOf([{ name: "pages", max_bytes: room * (await sample.stats()).bytes }]);
   await using broker = await DevBroker.start({ durable: true, catalog });
   await using client = await connectTo(broker, { transport });
-  const cache = client.cache("pages") as FullCacheHandle;
+  const cache = client.cache("pages") as CacheHandle;
   return await replay({
     has: async (key) => await cache.get(key) !== null,
     put: (key) => cache.put(key, VALUE),

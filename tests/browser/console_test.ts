@@ -232,16 +232,6 @@ async function readOnlyToken({ browser, broker, client, address }: Setting): Pro
   await tab.sees("your permissions");
   await tab.go("overview");
   await tab.sees("they need the permission node.view:cluster:*");
-  // Patch the page's script to send its statistics request under an unknown type, so that the
-  // broker rejects it as an old release would.
-  const script = await (await fetch(`${address}app.js`)).text();
-  const body = script.replaceAll('"deno.broker_stats"', '"deno.unknown_request"');
-  await tab.page.route(
-    "**/app.js",
-    (route) => route.fulfill({ contentType: "text/javascript", body }),
-  );
-  await tab.page.reload();
-  await tab.sees("The brokers are too old");
   await tab.click("Sign out");
   await tab.page.reload();
   await tab.sees("Credentials file or tokens");

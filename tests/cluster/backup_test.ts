@@ -1,7 +1,7 @@
 // The commands of docs/backup.md against `felix server`.
 
 import { connect } from "@felix/client";
-import type { FelixClient, WorkflowJob } from "@felix/client";
+import type { FelixClient, HandlerJob } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
@@ -158,7 +158,7 @@ Deno.test("a job's handle survives a restore, unless the backup lacks its job", 
   await using machines = await Machines.create();
   const { credentials } = machines.admin;
   const work = (client: FelixClient) =>
-    client.queue("orders").work(async (job: WorkflowJob) => {
+    client.queue("orders").work(async (job: HandlerJob) => {
       const invoices = client.queue("invoices");
       const first = await job.step("first", () => invoices.add("first"));
       const named = await job.step("named", () => invoices.add("named", { id: "named" }));

@@ -1,7 +1,7 @@
 // An application for tests of restores: each order is a workflow with a payment, children, a sleep,
 // a cache entry and an event, for which a group adds a mail job. Every effect can be checked.
 
-import type { FelixClient, WorkflowJob } from "@felix/client";
+import type { FelixClient, HandlerJob } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import type { Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
@@ -36,7 +36,7 @@ export function runShop(client: FelixClient): AsyncDisposable {
   };
   const workers = new AsyncDisposableStack();
   workers.use(
-    client.queue<string>("orders").work(async (job: WorkflowJob<string>) => {
+    client.queue<string>("orders").work(async (job: HandlerJob<string>) => {
       const order = job.data;
       await job.step("charge", () => publish("payments", order));
       await job.children("labels", client.queue("shipping"), [`${order}/a`, `${order}/b`]);

@@ -1,6 +1,6 @@
 // A cache's `maxBytes`, set by `create` and changed with the `felix` command (spec/client.md §19).
 
-import type { FullCacheHandle } from "@felix/client";
+import type { CacheHandle } from "@felix/client";
 import { assertEquals, assertMatch } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, felixIn } from "../support/felix_command.ts";
@@ -20,7 +20,7 @@ Deno.test("a limit is set at creation, and changed only by an update", async () 
     controlPlane: { url: controlplanes, token },
     logger: { debug() {}, info() {}, error() {}, warn: (message) => void warnings.push(message) },
   });
-  const cache = client.cache("pages", { create: { maxBytes: 50_000 } }) as FullCacheHandle;
+  const cache = client.cache("pages", { create: { maxBytes: 50_000 } }) as CacheHandle;
   const fill = () =>
     Promise.all(Array.from({ length: 100 }, (_, at) => cache.put(`${at}`, new Uint8Array(1000))));
   const shown = async () => JSON.parse(await done(felix, "cache show pages --json"));

@@ -1,7 +1,7 @@
 // Clearing, TTLs, eviction and figures of caches, with and without a data directory
 // (spec/semantics.md §6.1, §6.2).
 
-import type { FelixClient, FullCacheHandle } from "@felix/client";
+import type { CacheHandle, FelixClient } from "@felix/client";
 import { AuthError, FelixError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
@@ -20,15 +20,15 @@ const caches = [
 ];
 const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", caches }] }] };
 
-function cacheOf(client: FelixClient, name: string): FullCacheHandle {
-  return client.cache(name) as FullCacheHandle;
+function cacheOf(client: FelixClient, name: string): CacheHandle {
+  return client.cache(name) as CacheHandle;
 }
 
 function times<Result>(length: number, call: (at: number) => Promise<Result>): Promise<Result[]> {
   return Promise.all(Array.from({ length }, (_, at) => call(at)));
 }
 
-function withinLimit(cache: FullCacheHandle): Promise<unknown> {
+function withinLimit(cache: CacheHandle): Promise<unknown> {
   return poll(async () => (await cache.stats()).bytes <= MAX_BYTES, { what: "the evictions" });
 }
 
@@ -158,7 +158,7 @@ Deno.test("a cache with a limit evicts when key memory is short, and another ref
   const env = { FELIX_KEY_MEMORY_BYTES: "200000" };
   await using broker = await DevBroker.start({ durable: true, catalog, env });
   await using client = await connectTo(broker);
-  const fill = async (cache: FullCacheHandle) => {
+  const fill = async (cache: CacheHandle) => {
     for (let at = 0; at < 60; at++) await cache.put(`${at}`.padStart(10_000, "0"), "v");
   };
   const roomy = cacheOf(client, "roomy");

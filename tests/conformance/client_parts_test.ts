@@ -5,8 +5,6 @@ import type { FelixClient, JobCodec, QueueHandle, WorkOptions } from "@felix/cli
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
-import { poll } from "../support/poll.ts";
-import { RawConnection } from "./raw_client.ts";
 
 const DAY = 86_400_000;
 const SOON = { timeoutMs: 60_000 };
@@ -198,38 +196,4 @@ Deno.test("the optional parameters of a step's function keep their types and val
     await job.step("rest", (...all) => all.length),
   ]);
   assertEquals(await (await flows.add(null)).result(SOON), [1005, 3, 0]);
-});
-
-Deno.test("a worker before 0.7.0 gets a step's bytes in its own form, or no steps", async () => {
-  await using broker = await DevBroker.start({ durable: true, catalog });
-  await using client = await connectTo(broker);
-  await using older = await RawConnection.connect(broker);
-  const stream = await older.stream();
-  /** Stores `result` in a step, and returns a function that loads it as the older worker. */
-  const stored = async (name: string, result: unknown) => {
-    const queue = client.queue(name);
-    const worker = queue.work(async (job) => {
-      await job.step("key", () => result);
-      await job.waitFor("go");
-    });
-    const job = await queue.add(null);
-    await poll(async () => (await queue.counts()).parked === 1);
-    await worker.stop();
-    await job.send("go", true);
-    const scope = { tenant_id: "t1", namespace: "default", stream: name, group: "workers" };
-    const request = { ...scope, shard: 0, request_id: 1 };
-    const asWorker = { max_records: 1, wait_ms: 5000, worker: 1, queue: true, tell_jobs: true };
-    const { records, token } = await stream.ask({ type: "group_poll", ...request, ...asWorker });
-    const [{ offset, attempts }] = records as [Record<string, unknown>];
-    const load = { type: "deno.job_save", ...request, offset, attempts, token, steps: [] };
-    return (load_bytes: number) => stream.ask({ ...load, load_bytes });
-  };
-  const result = { keys: [Uint8Array.of(0, 255), new Uint8Array(2000)], text: "AAAA" };
-  const load = await stored("flows", result);
-  assertEquals((await load(8192))["steps"], undefined);
-  const entries = ((await load(2 ** 32 - 1))["steps"] as string[]).map(atob);
-  const step = entries.find((entry) => entry.includes('"kind":"step"'));
-  assertEquals(step?.split("\n")[1], JSON.stringify(result));
-  const loadLarge = await stored("mail", new Uint8Array(2_000_000));
-  assertMatch(`${(await loadLarge(2 ** 32 - 1))["message"]}`, /before 0.7.0: upgrade it/);
 });

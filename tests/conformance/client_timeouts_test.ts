@@ -1,7 +1,7 @@
 // In an outage, every call of the client says why it has failed, and a timeout gives the time that
 // its caller has waited (spec/client.md §15).
 
-import type { CallOptions, FelixClient, FullCacheHandle } from "@felix/client";
+import type { CacheHandle, CallOptions, FelixClient } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
@@ -9,7 +9,7 @@ import { DevBroker } from "../support/servers.ts";
 
 const REQUEST_MS = 4000;
 
-const fullCache = (client: FelixClient) => client.cache("sessions") as FullCacheHandle;
+const fullCache = (client: FelixClient) => client.cache("sessions") as CacheHandle;
 
 const CALLS: Record<string, (client: FelixClient, limit: CallOptions) => Promise<unknown>> = {
   publish: (client, limit) => client.stream("events").publish("a", limit),

@@ -1,7 +1,7 @@
 // `withLock` and `tryLock` with two clients of one broker (spec/client.md §9.1).
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import type { FelixClient, LockContext, LockingCacheHandle, LockOptions } from "@felix/client";
+import type { CacheHandle, FelixClient, LockContext, LockOptions } from "@felix/client";
 import {
   AuthError,
   ClosedError,
@@ -23,7 +23,7 @@ const about = { message: "injected", operation: "test" };
 const unused = () => assert(false, "the function must not run");
 
 /** Holds a lock until the test calls `finish`. */
-async function hold(cache: LockingCacheHandle, name: string, options: LockOptions = {}) {
+async function hold(cache: CacheHandle, name: string, options: LockOptions = {}) {
   const entered = Promise.withResolvers<LockContext>();
   const { promise, resolve } = Promise.withResolvers<void>();
   const call = cache.withLock(name, (lock) => (entered.resolve(lock), promise), options);
@@ -35,7 +35,7 @@ async function hold(cache: LockingCacheHandle, name: string, options: LockOption
 function intercepted(
   client: FelixClient,
   around: (put: () => Promise<unknown>, count: number) => Promise<unknown>,
-): LockingCacheHandle {
+): CacheHandle {
   const cache = client.cache("wide") as VersionedCache;
   const put = cache.putVersioned.bind(cache);
   let count = 0;

@@ -1,7 +1,7 @@
 // `consume` with `orderBy` handles different entities in parallel (spec/client.md §11.2).
 
 import { InvalidArgumentError } from "@felix/client";
-import type { BatchGroupHandle, BatchRecord, FelixClient } from "@felix/client";
+import type { BatchRecord, FelixClient, GroupHandle } from "@felix/client";
 import { assert, assertEquals, assertLess, assertMatch, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { IN_MEMORY } from "../support/permissions.ts";
@@ -21,7 +21,7 @@ const numberOf = (record: BatchRecord): number => record.json<number>();
 const orderBy = (record: BatchRecord): number => numberOf(record) % ENTITIES;
 
 /** Runs a test on a stream whose shard 0 holds `ALL`. */
-function test(name: string, run: (group: BatchGroupHandle, client: FelixClient) => Promise<void>) {
+function test(name: string, run: (group: GroupHandle, client: FelixClient) => Promise<void>) {
   Deno.test({
     name,
     // They judge what happens within a time, which needs the virtual clock.
@@ -35,7 +35,7 @@ function test(name: string, run: (group: BatchGroupHandle, client: FelixClient) 
   });
 }
 
-function drained(group: Pick<BatchGroupHandle, "describe">): Promise<unknown> {
+function drained(group: Pick<GroupHandle, "describe">): Promise<unknown> {
   const isDone = async () => (await group.describe()).shards.every(({ lag }) => lag === 0n);
   return poll(isDone, { deadlineMs: 600_000, everyMs: 200 });
 }

@@ -1,7 +1,7 @@
 // The order by shard, runs and batches through the client (spec/client.md §11.2).
 
 import { type FelixClient, InvalidArgumentError, type StreamGroupOptions } from "@felix/client";
-import type { BatchGroupHandle, GroupHandle } from "@felix/client";
+import type { GroupHandle } from "@felix/client";
 import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { testInMemory } from "../support/permissions.ts";
@@ -16,7 +16,7 @@ const COUNT = 200;
 const ALL = Array.from({ length: COUNT }, (_, at) => at);
 
 /** Opens the step's group on a stream that holds `ALL`, under three subjects in turn. */
-type Open = (options?: StreamGroupOptions) => BatchGroupHandle;
+type Open = (options?: StreamGroupOptions) => GroupHandle;
 
 async function drained(group: Pick<GroupHandle, "describe">): Promise<void> {
   await poll(async () => (await group.describe()).shards[0]!.lag === 0n);

@@ -100,15 +100,6 @@ Deno.test("queues are managed over HTTP with the development token", async (test
     assertEquals(await code("POST queues/named/jobs", { id, data: 1 }), "400 invalid_argument");
   });
 
-  await test.step("a job of an array is also found by its id in 0.4.0", async () => {
-    await api("POST queues/named/jobs", [{ data: 1 }, { data: 2 }], { "idempotency-key": "k" });
-    await api("POST queues/named/jobs", { id: "k:1", data: "own" });
-    assertEquals((await api("GET queues/named/jobs/k:0?waitMs=1")).json.data, 1);
-    assertEquals((await api("GET queues/named/jobs/k:1")).json.data, "own");
-    assertEquals(await code("DELETE queues/named/jobs/k:0"), "204");
-    assertEquals(await code("GET queues/named/jobs/k:2"), "404 job_unknown");
-  });
-
   await test.step("dead jobs are listed in pages, and retried singly or all at once", async () => {
     await api("POST queues/mail/jobs", ["a", "b", "c"].map((id) => ({ id, data: id })));
     for (const { receipt } of await claim("mail", { max: 3 })) {

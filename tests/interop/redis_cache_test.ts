@@ -2,7 +2,7 @@
 // burst is awaited before the next, both give the same answers, also after a restart of the broker
 // and through handovers.
 
-import type { FullCacheHandle } from "@felix/client";
+import type { CacheHandle } from "@felix/client";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { findProgram, startRedis } from "../bench/load/peer_servers.ts";
@@ -55,7 +55,7 @@ const prefixOf = ({ key, bytes }: Call) => bytes === 20_000 ? "" : key.replace(/
 const labelOf = (value: string | null) => value?.trimEnd() ?? null;
 const hoursOf = (ms: number | null | undefined) => ms === null ? null : Math.round(ms! / HOUR_MS);
 
-async function onFelix(cache: FullCacheHandle, call: Call, value: string): Promise<unknown> {
+async function onFelix(cache: CacheHandle, call: Call, value: string): Promise<unknown> {
   const { kind, key, ttlMs } = call;
   const expiry = ttlMs === null ? {} : { ttlMs };
   if (kind === "put") return await cache.put(key, value, expiry);
@@ -94,7 +94,7 @@ const seeds = Array.from(
   (_, at) => first + at,
 );
 
-type Compare = (cache: FullCacheHandle, burst: Call[], label: string) => Promise<void>;
+type Compare = (cache: CacheHandle, burst: Call[], label: string) => Promise<void>;
 
 function testWithRedis(name: string, run: (compare: Compare) => Promise<void>): void {
   Deno.test({

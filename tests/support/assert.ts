@@ -5,21 +5,21 @@ import "./skip_without_permissions.ts";
 import assertStrict from "node:assert/strict";
 
 export function assert(value: unknown, message?: string): asserts value {
-  assertStrict.ok(value, message);
+  assertStrict.ok(value, ...given(message));
 }
 
 /** Deep equality of two values, `Uint8Array`s by content. */
 export function assertEquals<T>(actual: T, expected: T, message?: string): void {
-  assertStrict.deepStrictEqual(actual, expected, message);
+  assertStrict.deepStrictEqual(actual, expected, ...given(message));
 }
 
 export function assertNotEquals<T>(actual: T, expected: T, message?: string): void {
-  assertStrict.notDeepStrictEqual(actual, expected, message);
+  assertStrict.notDeepStrictEqual(actual, expected, ...given(message));
 }
 
 /** Identity (`Object.is`). */
 export function assertStrictEquals<T>(actual: T, expected: T, message?: string): void {
-  assertStrict.strictEqual(actual, expected, message);
+  assertStrict.strictEqual(actual, expected, ...given(message));
 }
 
 /** Fails on `null` and `undefined`. */
@@ -51,7 +51,7 @@ export function assertStringIncludes(text: string, part: string, message?: strin
 }
 
 export function assertMatch(text: string, pattern: RegExp, message?: string): void {
-  assertStrict.match(text, pattern, message);
+  assertStrict.match(text, pattern, ...given(message));
 }
 
 export function assertGreater<T>(actual: T, expected: T, message?: string): void {
@@ -71,6 +71,11 @@ function checkError<E extends Error>(error: unknown, type?: ErrorClass<E>, part?
   else assertInstanceOf(error, Error);
   if (part !== undefined) assertStringIncludes((error as Error).message, part);
   return error as E;
+}
+
+/** `node:assert` refuses `undefined` as a message. */
+function given(message: string | undefined): [] | [string] {
+  return message === undefined ? [] : [message];
 }
 
 /** Calls `fn`, fails unless it throws (an instance of `type`, its message containing `part`). */

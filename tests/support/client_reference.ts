@@ -41,9 +41,7 @@ interface Exported {
   readonly inherited: readonly InheritedMethod[];
 }
 
-const SIGNATURE_TAG = /\s*@signature /;
-
-/** An overload from a base interface, whose doc comment has a simpler `@signature` for readers. */
+/** An overload from `HandleSource`, which is not exported and so has no section of its own. */
 interface InheritedMethod {
   readonly name: string;
   readonly signature: string;
@@ -101,14 +99,13 @@ function inheritedMethods(
 ): InheritedMethod[] {
   const declaration = checker.getTypeAtLocation(base).getSymbol()?.declarations?.[0];
   if (declaration === undefined || !ts.isInterfaceDeclaration(declaration)) return [];
-  return declaration.members.flatMap((member) => {
-    const [comment = "", tagged] = commentOf(member).split(SIGNATURE_TAG);
-    if (tagged === undefined) return [];
-    let signature = tagged;
+  if (declaration.name.text !== "HandleSource") return [];
+  return declaration.members.map((member) => {
+    let signature = signatureOf(member);
     for (const [at, parameter] of (declaration.typeParameters ?? []).entries()) {
       signature = signature.replaceAll(parameter.name.text, base.typeArguments![at]!.getText());
     }
-    return [{ name: member.name!.getText(), signature, comment }];
+    return { name: member.name!.getText(), signature, comment: commentOf(member) };
   });
 }
 
@@ -128,10 +125,7 @@ function section({ name, entry, nodes, inherited }: Exported): string[] {
     const methods = Map.groupBy(members.filter(isMethod), (member) => member.name?.getText());
     for (const [method = "constructor", overloads] of methods) {
       parts.push(`### ${name}.${method}`);
-      for (const each of overloads) {
-        const [comment = "", signature = signatureOf(each)] = commentOf(each).split(SIGNATURE_TAG);
-        parts.push(code(signature), comment);
-      }
+      for (const each of overloads) parts.push(code(signatureOf(each)), commentOf(each));
     }
   }
   return parts.filter((part) => part !== "");

@@ -12,8 +12,13 @@ export function connectTo(
   broker: DevBroker,
   options: Partial<ConnectOptions> = {},
 ): Promise<FelixClient> {
+  return connect({ ...optionsFor(broker), ...options });
+}
+
+/** The options with which `connectTo` connects. */
+export function optionsFor(broker: DevBroker): ConnectOptions {
   const { broker: addresses, tenant, namespace, token } = broker;
-  return connect({
+  return {
     addresses,
     tenant,
     namespace,
@@ -21,8 +26,7 @@ export function connectTo(
     serverName: "localhost",
     transport: TEST_TRANSPORT,
     ...routeTo(broker),
-    ...options,
-  });
+  };
 }
 
 /** The connect options for a broker: its CA, or its transport if it runs in memory. */

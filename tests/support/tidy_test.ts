@@ -68,12 +68,6 @@ Deno.test("a property that is not awaited is reported", () => {
   ]);
 });
 
-Deno.test("the client library uses no static method that Node 20 lacks", () => {
-  const paths = ["client/cache/a.ts", "client/cli/a.ts", "client/a_test.ts", "broker/a.ts"];
-  const findings = paths.map((path) => check(lint, path, "Promise.withResolvers();\n").length);
-  assertEquals(findings, [1, 0, 0, 0]);
-});
-
 Deno.test("leftover work markers are found in comments, not in strings or code", () => {
   const marker = ["TO", "DO"].join("");
   assertEquals(check(lint, "a.ts", `const a = "${marker}";\n`), []);

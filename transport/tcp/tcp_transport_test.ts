@@ -145,19 +145,15 @@ Deno.test("tcp: the runtime's roots are used once the given CA has failed", asyn
   })();
   resources.defer(() => listener.close().then(() => serving));
   const caCerts = [(await createCertificateAuthority("another")).cert];
-  // A runtime reads its roots once, so each dial needs a process. Node 20 cannot list its CAs.
-  for (const prelude of ["", "tls.getCACertificates = undefined;"]) {
-    const program = `
-      import tls from "node:tls";
+  // A runtime reads its roots once, so each dial needs a process.
+  const program = `
       import { connect } from "${import.meta.resolve("../testing/pair.ts")}";
       import { tcpTransport } from "${import.meta.resolve("./tcp_transport.ts")}";
-      ${prelude}
       await connect(tcpTransport, ${listener.port}, ${JSON.stringify({ caCerts })});
       Deno.exit(0);`;
-    const options = { args: ["eval", program], env: { NODE_EXTRA_CA_CERTS: caFile } };
-    const { code, stderr } = await new Deno.Command(Deno.execPath(), options).output();
-    assertEquals(code, 0, new TextDecoder().decode(stderr));
-  }
+  const options = { args: ["eval", program], env: { NODE_EXTRA_CA_CERTS: caFile } };
+  const { code, stderr } = await new Deno.Command(Deno.execPath(), options).output();
+  assertEquals(code, 0, new TextDecoder().decode(stderr));
   const roots = defaultRoots(tls);
   assertEquals(tls.rootCertificates.filter((root) => !roots.includes(root)), []);
 });

@@ -38,8 +38,8 @@ export class BrowserConnection implements Connection {
     options: CommonOptions,
     onEstablished: (connection: Connection) => void,
   ) {
-    let resolveClosed: (info: CloseInfo) => void;
-    this.closed = new Promise((resolve) => resolveClosed = resolve);
+    const { promise: closed, resolve: resolveClosed } = Promise.withResolvers<CloseInfo>();
+    this.closed = closed;
     this.#socket = socket;
     const session: QmuxSession = this.#session = new QmuxSession("client", options, {
       nowMs: () => performance.now(),

@@ -3,8 +3,8 @@
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 const PAD = 0x3d;
-/** Size from which the runtime's conversion, if available, is faster than a loop. */
-const LONG_BYTES = "toBase64" in Uint8Array.prototype ? 1024 : Infinity;
+/** Size from which the runtime's conversion is faster than a loop. */
+const LONG_BYTES = 1024;
 
 const texts = new TextEncoder();
 const ENCODE: Uint8Array = texts.encode(LETTERS);
@@ -36,7 +36,7 @@ export function encodeBase64(value: Uint8Array, into: Uint8Array, at: number): n
   if (length >= LONG_BYTES) {
     for (let from = 0; from < length; from += PIECE_BYTES) {
       const piece = length > PIECE_BYTES ? value.subarray(from, from + PIECE_BYTES) : value;
-      const text = (piece as Uint8Array & { toBase64(): string }).toBase64();
+      const text = piece.toBase64();
       at += texts.encodeInto(text, into.subarray(at)).written;
     }
     return at;
@@ -113,18 +113,10 @@ export function decodeBase64Into(
   return true;
 }
 
-interface Base64Target {
-  setFromBase64(
-    text: string,
-    options: { lastChunkHandling: "strict" },
-  ): { readonly read: number; readonly written: number };
-}
-
 function decodeLong(text: Uint8Array, value: Uint8Array): boolean {
   // The runtime skips white space, which is not canonical; that shows as too few bytes written.
   try {
-    const target = value as unknown as Base64Target;
-    const { read, written } = target.setFromBase64(latin1.decode(text), {
+    const { read, written } = value.setFromBase64(latin1.decode(text), {
       lastChunkHandling: "strict",
     });
     return read === text.length && written === value.length;

@@ -46,7 +46,7 @@ export interface GroupListEntry {
   readonly oldest_claim_ms: number;
   /** Highest delivery count among the unfinished records. */
   readonly highest_attempts: number;
-  /** Polls waiting for records; not reported by 0.1.0 brokers. */
+  /** Polls waiting for records. */
   readonly waiting?: number;
   /** Number of finished records above the offset `committed`; absent: none, or not known. */
   readonly finished?: number;

@@ -1,5 +1,4 @@
-// How a priority outside 0 to 7, a wide one, travels (spec/jobs.md §6). Rule: `priority` then has a
-// value that a broker of 0.5.0 refuses in a request, and that its client accepts in a response.
+// How a priority outside 0 to 7, a wide one, travels (spec/jobs.md §6). Rule: `priority` is then 65535.
 
 import type { JobContent } from "./messages_job.ts";
 

@@ -89,9 +89,9 @@ export interface BackupOpenedMessage {
   readonly type: "deno.backup_opened";
   /** The shard's logs that have ever held a record. */
   readonly logs: readonly BackupLog[];
-  /** The time that the broker would give to a record now. Absent before 0.11.0. */
+  /** The time that the broker would give to a record now. */
   readonly now_micros?: bigint;
-  /** For how long the broker has run without its clock stepping back. Absent before 0.11.0. */
+  /** For how long the broker has run without its clock stepping back. */
   readonly steady_ms?: bigint;
 }
 

@@ -10,7 +10,7 @@ export interface JobFinishedMessage extends AboutGroup, WithRequestId {
   readonly state: "completed" | "dead";
   /** How many to name; at most 10,000. */
   readonly limit: number;
-  /** How many to pass over first; for brokers of 0.5.0 and earlier, at most 100,000. */
+  /** How many to pass over first. */
   readonly skip?: number;
   /** Starts with the job that ended last, instead of first. */
   readonly descending?: boolean;

@@ -58,7 +58,7 @@ interface NodePage {
       };
     };
     readonly placement: { readonly routable: boolean };
-    /** Regions that may forward requests to this broker's region; older releases omit it. */
+    /** Regions that may forward requests to this broker's region. */
     readonly bridged_from?: readonly string[];
   }[];
   readonly next_cursor?: string;
@@ -135,10 +135,7 @@ export class MetadataSync {
       await follow("tenants", map.tenants);
       await follow("streams", map.streams);
       await follow("caches", map.caches);
-      await follow("revocations", map.revocations).catch((error) => {
-        // A control plane of an earlier release has no such feed.
-        if (!(error instanceof ControlPlaneError && error.status === 404)) throw error;
-      });
+      await follow("revocations", map.revocations);
     } catch (error) {
       if (!(error instanceof ControlPlaneError)) throw error;
       if (!this.#isUnreachable && !signal.aborted) {

@@ -179,8 +179,8 @@ Deno.test("without the control plane, a broker serves from cached metadata", asy
 Deno.test("a restarted broker knows the enabled fleet features before it registers", async () => {
   const { start, state } = world();
   const { map } = await start();
-  state.saved = JSON.stringify({ map: { ...map.save(), features: ["deno_jobs"] } });
-  for (const _restart of [1, 2]) assertEquals([...(await start()).map.features], ["deno_jobs"]);
+  state.saved = JSON.stringify({ map: { ...map.save(), features: ["deno_0_12"] } });
+  for (const _restart of [1, 2]) assertEquals([...(await start()).map.features], ["deno_0_12"]);
 });
 
 Deno.test("while the control plane is unreachable, all brokers count as reachable", async () => {
@@ -253,11 +253,4 @@ Deno.test("revocations are known after a restart without the control plane", asy
   state.isUnreachable = true;
   const { map } = await start();
   assertEquals([map.isRevoked("a"), map.isRevoked("b")], [true, false]);
-});
-
-Deno.test("a broker works with a control plane that has no revocation feed", async () => {
-  const { start, state } = world();
-  delete state.answers["revocations"];
-  const { map, isStopped } = await start();
-  assertEquals([map.serves(shard(0)), isStopped()], [true, false]);
 });

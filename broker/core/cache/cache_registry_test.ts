@@ -1,4 +1,4 @@
-// Registration of caches, their common memory and the sweep over all of them.
+// Registration of caches, and their common memory.
 
 import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import { CacheRegistry } from "./cache_registry.ts";
@@ -27,17 +27,4 @@ Deno.test("removing a cache frees its entries' memory and its name", () => {
   assertEquals([cache.active, registry.memory.bytes], [false, 0]);
   assertEquals(registry.remove("acme", "main", "users"), undefined);
   assert(registry.register({ ...definition, shards: 5 }) !== cache);
-});
-
-Deno.test("repeated expiry sweeps reach every shard of every cache", () => {
-  const registry = new CacheRegistry({ budgetBytes: 100_000 });
-  assertEquals(registry.sweep(0, 10), 0);
-  for (const cache of ["a", "b", "c"]) {
-    for (const shard of registry.register({ ...definition, cache }).shards) {
-      for (const key of ["x", "y", "z"]) shard.put(key, new Uint8Array(1), 10, 0);
-    }
-  }
-  let removed = 0;
-  for (let sweeps = 0; sweeps < 40; sweeps++) removed += registry.sweep(10, 2);
-  assertEquals([removed, registry.memory.expired, registry.memory.bytes], [18, 18, 0]);
 });

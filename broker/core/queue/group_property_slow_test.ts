@@ -137,8 +137,7 @@ class Pair {
         return model.lapse(time.nowMs);
       case "restart":
       case "crash":
-        if (world.mayConvert) model.restart(time.nowMs);
-        else model.restartLegacy();
+        model.restart(time.nowMs);
         // An expired claim is journaled in the background, so wait for that write.
         await settled();
         this.#heldUntil.clear();
@@ -309,23 +308,21 @@ class Pair {
   }
 }
 
-for (const format of ["unified", "legacy"]) {
-  Deno.test("QU69 a group matches its model and drains, format " + format, async () => {
-    await fc.assert(
-      fc.property(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
-        const world = await GroupWorld.open(0, { ...SETTINGS, mayConvert: format === "unified" });
-        const pair = new Pair(world);
-        for (const each of steps) {
-          await pair.run(each);
-          pair.check();
-        }
-        await pair.drain();
-        await world.close();
-      }),
-      { numRuns: 300 },
-    );
-  });
-}
+Deno.test("QU69 a group matches its model and drains", async () => {
+  await fc.assert(
+    fc.property(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
+      const world = await GroupWorld.open(0, SETTINGS);
+      const pair = new Pair(world);
+      for (const each of steps) {
+        await pair.run(each);
+        pair.check();
+      }
+      await pair.drain();
+      await world.close();
+    }),
+    { numRuns: 300 },
+  );
+});
 
 Deno.test("a group of job workers matches its model and drains", async () => {
   await fc.assert(

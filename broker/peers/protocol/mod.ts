@@ -1,7 +1,6 @@
 // Entry point of the inter-broker wire protocol.
 
 export type { ShardRef } from "./body_reader.ts";
-export { READ_LEASE, readableBy, STREAM_HEAD } from "./capabilities.ts";
 export { bootstrapKind, bootstrappedLog } from "./replication.ts";
 export type { ReplicationMessage } from "./replication.ts";
 export type { ForwardCacheOp, ForwardError, ForwardPublish } from "./forwards.ts";

@@ -48,7 +48,6 @@ Deno.test("forwarding: records keep their order and get their offsets", async ()
 Deno.test("forwarding: cache requests behave as they do on the leader", async () => {
   await using all = await ledByB();
   const { a, b } = all;
-  for (const { map } of [a, b]) map.features = new Set(["deno_counter_expiry"]);
   const requests = [
     { type: "cache_get" },
     { type: "cache_put", value: valueOf("1"), ttl_ms: null },
@@ -97,56 +96,6 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
     const answer = await stream.ask({ ...put, condition: { version: miss["version"] } });
     assertEquals(answer["applied"], !isDeleted);
   }
-});
-
-Deno.test("forwarding: ids and conditions require their fleet feature", async () => {
-  await using all = await ledByB();
-  const publish = {
-    type: "deno.publish_checked",
-    ...SCOPE,
-    ...RECORD,
-    payloads: [""],
-    request_id: 1,
-  };
-  const once = { ids: ["a"], dedupe_ms: 1000 };
-  const unchanged = { subjects: ["a"], since: [{ shard: 0, offset: 0, log_id: "0" }] };
-  for (const broker of [all.a, all.b]) {
-    broker.map.features = new Set(["record_headers", "deno_jobs", "deno_job_records"]);
-    await using client = await clientOf(broker);
-    const stream = await client.stream();
-    for (const checks of [{ once }, { unchanged }]) {
-      assertEquals((await stream.ask({ ...publish, ...checks }))["code"], "feature_not_enabled");
-    }
-  }
-});
-
-Deno.test("forwarding: counter expiry and delete require their fleet feature", async () => {
-  await using all = await ledByB();
-  const { a, b } = all;
-  const add = {
-    type: "deno.counter_add_expiring",
-    ...KEY,
-    delta: 1,
-    ttl_ms: 60_000,
-    request_id: 1,
-  };
-  for (const broker of [a, b]) {
-    await using client = await clientOf(broker);
-    const stream = await client.stream();
-    for (const request of [add, { type: "deno.counter_delete", ...KEY, request_id: 2 }]) {
-      assertEquals((await stream.ask(request))["code"], "feature_not_enabled");
-    }
-  }
-  for (const { map } of [a, b]) map.features = new Set(["deno_counter_expiry"]);
-  await using client = await clientOf(a);
-  const stream = await client.stream();
-  const answer = { type: "counter_value", request_id: 1 };
-  assertEquals(await stream.ask(add), { ...answer, value: 1, remaining_ms: 60_000 });
-  assertEquals(await stream.ask({ ...add, type: "counter_add" }), { ...answer, value: 2 });
-  const logs = b.catalog.caches.find("t1", "ns", "kv")!.logs![0]!;
-  const before = logs.storedBytes;
-  await stream.ask({ ...add, key: "brief", ttl_ms: 1 });
-  await poll(() => logs.storedBytes === before, { what: "the sweep" });
 });
 
 Deno.test("forwarding: brokers without storage serve each other's caches, too", async () => {

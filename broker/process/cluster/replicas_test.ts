@@ -166,7 +166,7 @@ Deno.test("replicas: group positions and dead letters survive failover [QU67]", 
   const logs = ({ store }: Broker) =>
     store.logs.map(({ label, tail }) => `${label} ${tail}`).sort();
   await poll(() => String(logs(b)) === String(logs(a)), { what: "replicas of the groups' logs" });
-  assertEquals(logs(b).length, 3);
+  assertEquals(logs(b).length, 2);
   await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await poll(() => shardOf(b).active, { what: "the next leader" });
   const next = await groupOf(b);

@@ -24,7 +24,7 @@ Deno.test("on the ALPN port, all advertised broker ports are shifted by the same
   const owner = { node_id: "b2", addr: "b2:6010", generation: 3n };
   assertEquals(context.cluster!.ownerOf(SHARD), owner);
   assertEquals(context.cluster!.serves(SHARD), true);
-  assertEquals(context.cluster!.replicasOf, undefined);
+  assertEquals(context.cluster!.replicasOf!(SHARD), null);
 });
 
 Deno.test("the ALPN listener's address rewriting skips a shard that has no leader address", () => {

@@ -19,7 +19,7 @@ const OFFSET_BYTES = 50;
 export function listKafkaGroups(request: KafkaGroupsMessage, { context, client }: Call): Reply {
   const { tenant_id: tenant, namespace, topic: wanted, after = "", request_id } = request;
   const found = new Map<string, KafkaGroupEntry>();
-  for (const view of context.metrics.kafka?.groups() ?? []) {
+  for (const view of context.metrics.kafka.groups()) {
     if (view.tenant !== tenant || view.namespace !== namespace) continue;
     for (const entry of entriesOf(view)) {
       const { topic, group } = entry;

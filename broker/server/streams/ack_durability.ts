@@ -4,14 +4,13 @@
 import type { AckDurability } from "@felix/wire";
 import type { StreamDefinition } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
-import { replicasIn } from "../cluster_view.ts";
 
 export function ackDurability(
   { settings, cluster }: Pick<BrokerContext, "settings" | "cluster">,
   { tenant, namespace, stream: name, shards, durable }: StreamDefinition,
 ): AckDurability {
   const isCounted = (_: unknown, shard: number): boolean => {
-    const replicas = replicasIn(cluster, { kind: "stream", tenant, namespace, name, shard });
+    const replicas = cluster?.replicasOf?.({ kind: "stream", tenant, namespace, name, shard });
     return replicas?.set.isQuorum === true && replicas.set.followers.length > 0;
   };
   const isQuorum = durable && Array.from({ length: shards }, isCounted).every((each) => each);

@@ -14,13 +14,12 @@ const EVERY = 3_600_000;
 const RULE = { every_ms: BigInt(EVERY) };
 const STORED = { name: "s", rule: RULE, payload: new Uint8Array([49]) };
 const CASES = [
-  ["a new scheduler", [], ["new", "new", "always"]],
-  ["a waiting job", [{ ...STORED, waiting: true }], ["cancelled", "cancelled", "always"]],
-  ["no job that is due", [STORED], ["cancelled", "cancelled", "cancelled"]],
+  ["a new scheduler", [], ["new", "new", "new"]],
+  ["a stored scheduler", [STORED], ["cancelled", "cancelled", "cancelled"]],
 ] as const;
 
 for (const [name, schedules, runs] of CASES) {
-  test(`only an upsert in doubt insists on a job that is due: ${name}`, async () => {
+  test(`an upsert in doubt is repeated unchanged: ${name}`, async () => {
     const sent: ScheduleUpsertMessage[] = [];
     const types = ["deno.schedule_list", "deno.schedule_upsert"] as const;
     await using broker = await ScriptedBroker.start(on(types, (stream, message) => {
@@ -35,7 +34,6 @@ for (const [name, schedules, runs] of CASES) {
     const options = { timeoutMs: 30_000, create: false, priorities: undefined };
     const queue = new SharedQueue(null!, "bull", "orders", options);
     queue.link = () => (client.queue("orders") as FelixQueue<unknown, unknown>).link();
-    queue.hasOptions = () => Promise.resolve(true);
     await new Schedulers(queue).put("s", { name: "s", every: EVERY }, "2", {}, {});
     assertEquals(sent.map(({ run }) => run), [...runs]);
     assertEquals(new Set(sent.map(({ producer }) => producer)).size, 1);

@@ -1,5 +1,5 @@
-// Counts the children of a parent that has no table: one that a client of 0.6.0 added, or any
-// before `deno_job_dependencies` (spec/jobs.md §11). Each outcome rewrites the parent's payload.
+// Counts the children of a stored parent that has no table, as clients up to 0.11.0 could add it
+// (spec/jobs.md §11). Each outcome rewrites the parent's payload.
 
 import type { JobEntry } from "@felix/wire";
 import { type Header, headerOf, stateOf } from "../bullmq/job_format.ts";

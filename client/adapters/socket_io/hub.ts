@@ -198,7 +198,7 @@ export class Hub {
     if (!RESPONSES[type] || uid === root.uid || !uid.startsWith(WHOLE_SERVER)) return;
     if ([...this.#adapters.get(nsp) ?? []].some((adapter) => adapter.uid === root.uid)) return;
     const nothing = { requestId: data!.requestId, clientCount: 0, sockets: [], packet: uid };
-    // Under the namespace's own name, a server of release 0.4.0 would take this one for a peer.
+    // The prefix keeps the sender from counting this server as a peer in that namespace.
     const response = { uid: root.uid, nsp: WHOLE_SERVER + nsp, type: RESPONSES[type] };
     this.respond({ ...response, data: nothing as object });
   }

@@ -239,7 +239,7 @@ export class MessageLog {
     this.#writing = undefined;
   }
 
-  /** Replaces the producer, which would resend a batch above an older broker's limit forever. */
+  /** Replaces the producer, which has failed or has a batch in doubt. */
   async #renew(): Promise<IdempotentProducer> {
     return await guarded(
       OPERATION,

@@ -12,7 +12,7 @@ Deno.test("a session keeps the values that JSON would change", () => {
   assertEquals(decodeSession(encodeSession({ data: user })), { data: user.toJSON() });
 });
 
-Deno.test("servers of this release and of 0.5.0 read each other's sessions", () => {
+Deno.test("a session is a plain record with one optional member", () => {
   const [session, data] = [{ data: new Date(0) }, new Date(0).toJSON()];
   assertEquals(decodeRecord<{ data: unknown }>(encodeSession(session)).value.data, data);
   assertEquals(decodeSession(encodeRecord("id", session)), { data });

@@ -1,6 +1,5 @@
 // `felix feature`: fleet-wide features. Enabling one is irreversible.
 
-import { AdminError } from "../../admin/http/admin_error.ts";
 import type { Features } from "../../admin/features.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
@@ -49,16 +48,10 @@ export const FEATURE_COMMANDS: readonly Command[] = [
 ];
 
 async function finalizeAll(api: Features, call: Call, dryRun: boolean): Promise<object> {
-  const { features } = await api.finalizeAll!({ dryRun: true }).catch((error) => {
-    if (!(error instanceof AdminError) || error.status !== 404) throw error;
-    return usageError("--all needs the control plane of a cluster, of 0.8.0 or later");
-  });
+  const { features } = await api.finalizeAll({ dryRun: true });
   if (features.length === 0) return { features, dryRun, note: "All of them are enabled already." };
-  const balancing = features.includes("deno_replica_balance")
-    ? " Balancing may copy data between machines."
-    : "";
-  const note = `There is no way back to a release without them.${balancing}`;
+  const note = "There is no way back to a release without them.";
   if (dryRun) return { features, dryRun, note };
   call.confirm(`Enable ${features.join(", ")} permanently? ${note}`);
-  return { ...await api.finalizeAll!(), note };
+  return { ...await api.finalizeAll(), note };
 }

@@ -80,7 +80,7 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
       try {
         return await admin.namespaces.create({ namespace, ...displayName(call) });
       } catch (error) {
-        // A development broker creates `default`, which scripts for earlier releases do next.
+        // A development broker creates `default`, which a script for a cluster creates too.
         const exists = error instanceof AdminError && error.status === 409;
         if (!exists || namespace !== "default") throw error;
         if (await call.textOf(CONTROL_PLANE_FILE) === null) throw error;

@@ -256,7 +256,6 @@ export class Copier {
     const heldOf = ({ log }: BackupLog) => this.#held[id]!.find((each) => each.log === log);
     const elapsedMs = answeredMs - (this.#askedMs.get(id) ?? this.#startedMs);
     this.#askedMs.set(id, askedMs);
-    // An older broker does not say, which leaves only the records' times to show a step.
     const isSteady = Number(steady_ms ?? Infinity) > elapsedMs;
     const isCut = untilMicros < Infinity && isSteady && !this.#unfinished.has(id) &&
       opened.every((log) => continues(log, heldOf(log)) && hasSameLeader(log, heldOf(log)));

@@ -4,7 +4,6 @@
 
 import { dirname, join } from "node:path";
 import type { AdminClient } from "../../admin/admin_client.ts";
-import { AdminError } from "../../admin/http/admin_error.ts";
 import { readCredentials } from "../../token/credentials.ts";
 import { credentialsFile } from "../admin/access.ts";
 import type { Call } from "../call.ts";
@@ -40,11 +39,7 @@ export async function currentCluster(
   admin: AdminClient,
   cluster: Cluster,
 ): Promise<{ readonly cluster: Cluster; readonly lastId: number }> {
-  const { clusterId, removed } = await admin.members.group().catch((error) => {
-    // Treat a 404 as "no removed members": an older control plane can neither list nor remove them.
-    if (!(error instanceof AdminError) || error.status !== 404) throw error;
-    return { clusterId: null, removed: [] as readonly number[] };
-  });
+  const { clusterId, removed } = await admin.members.group();
   const machines = cluster.machines.filter(({ id }) => !removed.includes(id));
   return {
     cluster: { ...cluster, clusterId: clusterId ?? cluster.clusterId, machines },

@@ -50,7 +50,7 @@ async function memberAt(options: AdminOptions, url: string) {
   }
 }
 
-/** Fetches the findings; `null` if the control plane is too old to report any or has no leader. */
+/** Fetches the findings; `null` if there is no control plane, or it has no leader. */
 function findingsAt(admin: AdminClient): Promise<readonly Finding[] | null> {
   return admin.findings().catch((error) => {
     if (isOutage(error) || (error instanceof AdminError && error.status === 404)) return null;

@@ -258,8 +258,8 @@ async function commitsCaveat(
     }
     return null;
   } catch (error) {
-    // A cluster that has not enabled commits has none.
-    if (hasCode(error, "unsupported") || hasCode(error, "feature_not_enabled")) return null;
+    // A broker without storage has no commits.
+    if (hasCode(error, "unsupported")) return null;
     throw error;
   }
 }

@@ -41,7 +41,6 @@ export interface Copies extends Batch {
   readonly next: number;
   /** The last of those records. */
   readonly last: Original | null;
-  readonly hasKafkaRecords: boolean;
   /** Why the record at `next` cannot be copied. */
   readonly stop: MirrorStoppedError | null;
 }
@@ -52,7 +51,6 @@ export function copiesOf({ records, logId, next }: Page, to: Destination): Copie
   const payloads: Uint8Array[] = [];
   const ends: number[] = [];
   let last: Original | null = null;
-  let hasKafkaRecords = false;
   let stop: MirrorStoppedError | null = null;
   for (const record of records) {
     const offset = Number(record.offset);
@@ -66,7 +64,6 @@ export function copiesOf({ records, logId, next }: Page, to: Destination): Copie
     const origin = { offset, micros: Number(record.timestamp_micros), logId };
     last = origin;
     if (shard !== to.shard) continue;
-    hasKafkaRecords ||= headers[0]?.name === KAFKA_STAMP.name;
     writeRecordBlock(out, key, copiedHeaders(headers, origin, to.hasAppendTime));
     // The origin header is last, so its value can be written in place.
     const start = out.length;
@@ -75,7 +72,7 @@ export function copiesOf({ records, logId, next }: Page, to: Destination): Copie
     ends.push(out.length);
   }
   const blocks = ends.map((end, index) => out.buffer.subarray(ends[index - 1] ?? 0, end));
-  return { payloads, blocks, next, last, hasKafkaRecords, stop };
+  return { payloads, blocks, next, last, stop };
 }
 
 function isLeftOut(key: Uint8Array | undefined, filters: readonly string[][]): boolean {

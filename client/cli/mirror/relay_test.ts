@@ -273,14 +273,6 @@ test("rule 5: a gap stops the shard, unless it may be skipped", async (world) =>
   assertEquals([world.to.texts, (await world.status()).shards[0]?.missed], [["a", "d"], 2]);
 });
 
-test("rule 5: an older target's refusal of a Kafka record names the remedy", async (world) => {
-  const headers = [{ name: "felix.kafka", value: new Uint8Array(9) }];
-  world.from.add(new Uint8Array(0), encodeRecordBlock({ headers }));
-  failing(world.target, /append/, "invalid_request");
-  assertEquals(await world.run(), "target_too_old");
-  assertMatch(world.log, /upgrade the target's brokers/);
-});
-
 test("rule 6: records that another relay has copied are no gap", async (world) => {
   await world.copy("a");
   const paused = Promise.withResolvers<void>();

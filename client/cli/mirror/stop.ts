@@ -86,12 +86,6 @@ export const STOPS = {
       `the source's record ${offset} was not routed by the key that --route-by names; copy into ` +
         "a new stream with another --route-by, or with the source's shard count",
     ),
-  targetTooOld: () =>
-    new MirrorStoppedError(
-      "target_too_old",
-      "the source has records of a Kafka producer, which brokers up to 0.9.0 do not accept from " +
-        "a stream mirror; upgrade the target's brokers, and run the mirror again",
-    ),
   refused: (what: string, { code, message }: FelixError) =>
     new MirrorStoppedError(
       code,

@@ -125,7 +125,7 @@ async function signingKeys({ flags, host }: Call): Promise<Uint8Array[]> {
   return fromUtf8(await host.readFile(path)).trim().split(/\s+/).map((line) => {
     const base64 = SECRET.exec(line)?.[1] ??
       usageError(`${path} holds no signing secret; ${advice}`);
-    return Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
+    return Uint8Array.fromBase64(base64);
   });
 }
 

@@ -3,9 +3,9 @@
 // its result is ignored. Any other outcome is resent until the broker responds.
 
 import { WORKER_START_MS } from "@felix/wire/internal";
-import { StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
+import { StaleClaimError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
-import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
+import { monotonicMs } from "../../runtime/runtime.ts";
 import type { HeldClaim } from "../claim_types.ts";
 import type { Settled, Settlement } from "./worker_verdict.ts";
 import { outlast } from "../../call/call_guard.ts";
@@ -209,9 +209,7 @@ export class WorkerJob {
       // overtakes the extension makes the broker refuse it.
       const isHeld = this.state === "waiting" || this.state === "running";
       if (claim !== this.claim || claim.settled || !isHeld) return "failed";
-      this.#extendAtMs = error instanceof UnsupportedError
-        ? Infinity
-        : nowMs + Math.min(this.#lifeMs / 10, WORKER_START_MS);
+      this.#extendAtMs = nowMs + Math.min(this.#lifeMs / 10, WORKER_START_MS);
       return error instanceof StaleClaimError ? "stale" : "failed";
     } finally {
       this.#extending = false;
@@ -234,7 +232,7 @@ export class WorkerJob {
     return await outlast<Settled>(null, attempt, (error) => {
       if (claim !== this.claim) return 0;
       if (error instanceof StaleClaimError || !(error instanceof FelixError)) return null;
-      // If the cluster cannot store results yet, ack without one rather than rerun the job.
+      // A broker without record headers stores no results: ack without one, not rerun the job.
       const hasResult = settlement.kind === "ack" && settlement.outcome !== undefined;
       if (hasResult && error.brokerCode === "feature_not_enabled") {
         settlement = { kind: "ack" };
@@ -256,27 +254,11 @@ export class WorkerJob {
       await (settlement.kind === "ack" ? claim.complete(settlement.outcome) : claim.release());
       return settlement.kind;
     }
-    const delayMs = settlement.kind === "nack" ? settlement.delayMs : 0;
-    try {
-      await claim.fail(settlement.kind === "nack" ? delayMs : null, settlement.failure);
-      return settlement.kind;
-    } catch (error) {
-      if (!(error instanceof UnsupportedError)) throw error;
-    }
-    // The broker is too old for this request: sleep for the delay here and then nack, leaving
-    // dead-lettering to the broker's attempt limit.
-    const leftMs = claim.lapsesMs - monotonicMs() - SETTLE_AGAIN_MS;
-    await sleep(Math.max(0, Math.min(delayMs, leftMs)));
-    await claim.nack();
-    return "nack";
+    await claim.fail(settlement.kind === "nack" ? settlement.delayMs : null, settlement.failure);
+    return settlement.kind;
   }
 }
 
 function lostClaim(message: string): StaleClaimError {
   return new StaleClaimError({ message, operation: "group.consume" });
-}
-
-/** Sleeps without keeping the process alive; the worker's own timer does that. */
-function sleep(delayMs: number): Promise<void> {
-  return new Promise((resolve) => backgroundTimeout(resolve, delayMs));
 }

@@ -282,7 +282,7 @@ function nonceOf(
   addedMs: bigint | undefined,
 ): string {
   const { shard, offset } = parent.job.claim;
-  if (store.epoch === undefined || addedMs === undefined) return randomName();
+  if (addedMs === undefined) return randomName();
   const place = [owner, parent.link.scope.group, store.epoch, shard, offset];
   // Each rerun of the call gets new children.
   const rerun = store.first(name, "forgotten");

@@ -34,7 +34,7 @@ function textOf({ address, tenant, principal, broker, groups }: Row): string {
 function emptyOf(brokers: readonly InspectedBroker[], title: string, advice: string): JSX.Element {
   return brokers.some(({ connections }) => connections)
     ? <Empty title={title} advice={advice} />
-    : <Empty title="Not available here" advice="The brokers are too old to list connections." />;
+    : <Empty title="Not available here" advice="No broker has listed its connections." />;
 }
 
 /** Every connection, of all tenants. */

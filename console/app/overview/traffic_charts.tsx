@@ -10,7 +10,6 @@ import { Chart } from "./chart.tsx";
 
 const ADVICE: Readonly<Record<string, string>> = {
   forbidden: "They cover all tenants, so they need the permission `node.view:cluster:*`.",
-  unsupported: "The brokers are too old to report them. Upgrade them, or use their metrics.",
 };
 
 /** Charts of the brokers' traffic. `error` is why no broker responded in the last round. */

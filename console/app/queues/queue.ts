@@ -69,16 +69,11 @@ export function queueIn(
   };
 }
 
-/** Counts the completed jobs whose outcome is still stored; `null` on a broker before 0.5.0. */
-export async function countCompleted(queue: Queue): Promise<number | null> {
+/** Counts the completed jobs whose outcome is still stored. */
+export async function countCompleted(queue: Queue): Promise<number> {
   const link = await (await queue.handle() as unknown as { link(): Promise<QueueLink> }).link();
-  try {
-    const shards = await link.askAll("deno.job_finished", { state: "completed", limit: 0 }, {});
-    return shards.reduce((sum, { count }) => sum + Number(count ?? 0), 0);
-  } catch (error) {
-    if ((error as { code?: string }).code === "unsupported") return null;
-    throw error;
-  }
+  const shards = await link.askAll("deno.job_finished", { state: "completed", limit: 0 }, {});
+  return shards.reduce((sum, { count }) => sum + Number(count ?? 0), 0);
 }
 
 /** A stable reference to a job. By the time the user clicks, a newer job may have taken its id. */

@@ -69,7 +69,7 @@ export function QueuePage(
     REFRESH_MS,
   );
   // The first count reads the history, so the page does not wait for it.
-  const completed = useQuery(() => countCompleted(queue), [], REFRESH_MS, (jobs) => jobs === null);
+  const completed = useQuery(() => countCompleted(queue), [], REFRESH_MS);
   const [added, setAdded] = useState(0);
   // It is chosen once, so that the tab does not change while the user reads it.
   const opening = useMemo(() => openingTab(state.data?.counts), [state.data === undefined]);
@@ -114,7 +114,7 @@ export function QueuePage(
           <>
             <div class="counts">
               <Tabs
-                tabs={labels(counts, completed.data ?? undefined, scope.can(["node.view"]))}
+                tabs={labels(counts, completed.data, scope.can(["node.view"]))}
                 current={current}
                 link={queue.link}
               />

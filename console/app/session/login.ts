@@ -30,8 +30,7 @@ export interface Claims {
 /** Decodes a token. @throws {SignInError} */
 export function claimsOf(token: string): Claims {
   try {
-    const bytes = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
-    const utf8 = Uint8Array.from(bytes, (character) => character.charCodeAt(0));
+    const utf8 = Uint8Array.fromBase64(token.split(".")[1]!, { alphabet: "base64url" });
     const claims = JSON.parse(new TextDecoder().decode(utf8));
     if (typeof claims.tid === "string" && typeof claims.sub === "string") return claims;
   } catch {

@@ -41,7 +41,7 @@ export function leadsTooManyBytes(
   moreBytes = 0,
 ): boolean {
   const load = fleet.loads.of(id);
-  if (!fleet.balancesReplicas || load.disk === undefined || shard.owner.factor === 1) return false;
+  if (load.disk === undefined || shard.owner.factor === 1) return false;
   const bytes = load.ledBytes + moreBytes;
   return bytes > LED_SHARE * load.capacityBytes && bytes > fleet.shareBytes(load);
 }

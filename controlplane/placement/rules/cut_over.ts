@@ -31,7 +31,7 @@ function leavingMember(
   const ranked = old.map((id) => ({
     id,
     spread: fleet.spread([newcomer, ...old.filter((other) => other !== id)]),
-    fill: fleet.balancesReplicas ? fillOf(fleet.loads.of(id)) : 0,
+    fill: fillOf(fleet.loads.of(id)),
     score: fleet.score(shard, id),
   }));
   ranked.sort((a, b) => b.spread - a.spread || b.fill - a.fill || (a.score < b.score ? -1 : 1));

@@ -131,7 +131,7 @@ export function* nextReplacement(
   // A new control plane leader learns the sizes of the disks from the next heartbeats.
   const areDisksKnown = fleet.storing.values()
     .every((workers) => workers.some(({ id }) => input.disks?.has(id)));
-  if (!input.balancesReplicas || !areDisksKnown) return undefined;
+  if (!areDisksKnown) return undefined;
   const machines = [...fleet.storing.keys()].sort((a, b) => fillOf(a) - fillOf(b));
   for (const source of machines.toReversed()) {
     const emptier = machines.filter((each) => isEmptier(pass, each, source));

@@ -43,10 +43,9 @@ Deno.test("balance: new machines get their share of bytes, and the listing shows
   assertEquals([Object.values(cluster.roles()), progress()], [[3, 3, 3, 3, 3], ["resting", 0]]);
 });
 
-Deno.test("balance: no follower moves while balancing is off, or a disk is unknown", () => {
-  for (const change of [{ balancesReplicas: false }, { disks: new Map() }]) {
-    assert(plan({ ...grown().input(), ...change }).every(({ action }) => action !== "reseat"));
-  }
+Deno.test("balance: no follower moves while a disk is unknown", () => {
+  const steps = plan({ ...grown().input(), disks: new Map() });
+  assert(steps.every(({ action }) => action !== "reseat"));
 });
 
 Deno.test("balance: a handover that is stuck holds no other shard back", () => {
@@ -109,7 +108,6 @@ Deno.test("balance: a follower goes to the disk that is the emptiest with it", (
 Deno.test("balance: new shards avoid a nearly full disk while others have room", () => {
   const cluster = grown();
   cluster.paused = true;
-  cluster.balancesReplicas = false;
   cluster.disks.set("a", 520);
   for (let at = 0; at < 20; at++) cluster.addStream(0);
   cluster.settle();
@@ -161,11 +159,6 @@ Deno.test("balance: an operator's replacement must keep the shard's machines and
   assertEquals(refusal("e", shard.leader), "not_follower");
   assertEquals(refusal(other, one), "already_replica");
   assertEquals(refusal("d", one), "fewer_zones");
-});
-
-Deno.test("balance: while it is off, no large shard is copied to even out leaders", () => {
-  const steps = plan({ ...grown().input(), balancesReplicas: false });
-  assertEquals(steps.filter(({ action }) => action === "stage"), []);
 });
 
 Deno.test("balance: a pin outlasts a cancelled move, and follows a finished move", () => {

@@ -1,6 +1,7 @@
 // A model cluster for placement tests. It numbers and checks writes like the state machine, and its
 // leaders report every live replica as in sync. It contains no placement rules.
 
+import { BASELINE_FEATURES } from "@felix/service/internal";
 import { assert, assertEquals } from "@std/assert";
 import type {
   Cache,
@@ -83,6 +84,7 @@ export class Cluster {
         capacity: { max_shards: maxShards ?? null, weight },
       },
       status: {
+        features: BASELINE_FEATURES,
         lifecycle: "live",
         last_heartbeat_at_millis: this.nowMillis,
         registered_at_millis: this.nowMillis,

@@ -8,7 +8,6 @@ export const GIB = 2 ** 30;
 
 /** A cluster that balances replicas. Sizes are in GiB. */
 export class SizedCluster extends Cluster {
-  balancesReplicas = true;
   readonly sizes = new Map<string, number>();
   readonly disks = new Map<string, number>();
 
@@ -43,6 +42,6 @@ export class SizedCluster extends Cluster {
       const free_bytes = Math.max(0, size - this.held(id)) * GIB;
       return [id, { bytes: size * GIB, free_bytes, reserve_bytes: 0 }];
     }));
-    return { ...super.input(), disks, balancesReplicas: this.balancesReplicas };
+    return { ...super.input(), disks };
   }
 }

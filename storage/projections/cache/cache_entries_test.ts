@@ -1,4 +1,4 @@
-// How the index of a cache log finds expired entries, and shares its memory for values.
+// How the index of a cache log finds expired entries.
 
 import { assertEquals } from "@std/assert";
 import { CacheEntries } from "./cache_entries.ts";
@@ -16,17 +16,4 @@ Deno.test("each expired entry is reported once, even after other entries are rem
   assertEquals(found.map(({ length }) => length), [250, 151, 0, 99, 0]);
   assertEquals(new Set(found.flat().map(({ key }) => key)).size, 500);
   assertEquals(entries.get("700")!.expiresAtMs, 700);
-});
-
-Deno.test("values held through `CacheEntries` or `ValueMemory` share one memory budget", () => {
-  const values = new ValueMemory(60);
-  const entries = new CacheEntries(values);
-  const [indexed, loose] = [new CacheEntry("a", 0, 0, 0, 20), new CacheEntry("b", 1, 1, 0, 20)];
-  const value = Uint8Array.of(1);
-  entries.set(indexed);
-  entries.hold(indexed, value);
-  values.hold(loose, value);
-  assertEquals([entries.use(indexed), loose.value, values.bytes], [null, value, 49]);
-  entries.hold(indexed, value);
-  assertEquals([entries.use(indexed), loose.value, values.bytes], [value, null, 49]);
 });

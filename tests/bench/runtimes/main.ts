@@ -43,8 +43,7 @@ async function start(name: string, transport: string, [command = "", ...flags]: 
 const quic = await start("Deno, QUIC", "quic", deno);
 const tcp = await start("Deno, TCP", "tcp", deno);
 const others = [
-  await start("Node 24, TCP", "tcp", [`${await install("node@24")}/.bin/node`]),
-  await start("Node 20, TCP", "tcp", [`${await install("node@20")}/.bin/node`]),
+  await start("Node, TCP", "tcp", [`${await install("node@26")}/.bin/node`]),
   await start("Bun, TCP", "tcp", [`${await install("bun@1")}/.bin/bun`]),
 ];
 const contenders = [quic, tcp, ...others];

@@ -9,7 +9,7 @@ import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { Load } from "./load.ts";
-import { connectNewest, takesHeaders } from "./newest_client.ts";
+import { connectNewest } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const FEATURE = "replicated_streams";
@@ -135,7 +135,7 @@ Deno.test("a 0.1.0 cluster adds and removes replicas under load", async () => {
   }
 });
 
-Deno.test("a 0.1.0 cluster refuses trims, commits and headers until they are enabled", async () => {
+Deno.test("a 0.1.0 cluster takes trims, commits and headers, and enables the baseline", async () => {
   await using cluster = await startStored();
   const leader = await cluster.leaderOf("orders");
   const reasons = async () => {
@@ -147,10 +147,8 @@ Deno.test("a 0.1.0 cluster refuses trims, commits and headers until they are ena
       (await client.publish(["a", H])).reason,
     ];
   };
-  const forms = ["head_trim", "atomic_commit", "record_headers"];
-  assertEquals(await reasons(), [undefined, ...forms]);
-  const felix = felixIn(cluster.directory);
-  for (const form of forms) await done(felix, `feature finalize ${form} --yes`);
-  await takesHeaders(cluster, leader);
   assertEquals(await reasons(), [1, undefined, undefined, undefined]);
+  const felix = felixIn(cluster.directory);
+  const isEnabled = async () => /\ndeno_0_11 +yes +yes\n/.test(await done(felix, "feature list"));
+  await poll(isEnabled, { what: "the baseline" });
 });

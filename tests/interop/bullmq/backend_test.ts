@@ -18,7 +18,7 @@ import { bullmq, FOLDER, type Untyped } from "./library.ts";
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
 const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
-  ...["limit", "large", "many", "older", "line", "untaken", "bulk", "upsert", "kept", "ids"],
+  ...["limit", "large", "many", "line", "untaken", "bulk", "upsert", "kept", "ids"],
   ...[
     ...["plain", "released", "raised", "closing", "limited", "burst", "gone"],
     "counted",
@@ -312,31 +312,6 @@ Deno.test("BullMQ on Felix", async (test) => {
     await queue.add("sync", {}, { deduplication: { id: "plain" } });
     await queue.add("sync", {}, { deduplication: { id: "first", keepLastIfActive: true } });
     assertEquals(sent, [undefined, false]);
-  });
-
-  await test.step("without deno_job_options, schedulers and limiters work, and warn", async () => {
-    const [native, factory] = await watched(
-      "older",
-      (info) => ({ ...info, has_options: undefined }),
-    );
-    const [{ core: { hooks } }, warnings] = [await native.link(), [] as string[]];
-    hooks.warn = (message: string) => warnings.push(message);
-    const opts = { connection: {}, limiter: { max: 5, duration: 1000 } };
-    const queue = new bullmq.Queue("older", opts, factory);
-    const worker = new bullmq.Worker("older", null, opts, factory);
-    await using _closes = {
-      [Symbol.asyncDispose]: () => worker.close(true).then(() => queue.close()),
-    };
-    await queue.upsertJobScheduler("s", { every: 60_000 });
-    await assertRejects(
-      () => queue.upsertJobScheduler("s", { every: 9000, offset: 1 }),
-      UnsupportedError,
-    );
-    assert(await worker.getNextJob("token"));
-    assertEquals([await queue.getGlobalRateLimit(), warnings.length], [opts.limiter, 2]);
-    await queue.promoteJobs();
-    await queue.rateLimit(60_000);
-    assertEquals([await queue.removeRateLimitKey(), warnings.length], [1, 4]);
   });
 
   await test.step("a backend connects again after a failure, and closes its client", async () => {

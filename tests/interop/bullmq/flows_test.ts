@@ -1,13 +1,16 @@
 // Flows where Redis is no oracle: refused calls, a process that dies between two writes, and a
 // broker that restarts.
 
+import { connect } from "@felix/client";
 import { bullmqBackend } from "@felix/client/bullmq";
-import { ClosedError, UnsupportedError } from "@felix/client/errors";
+import { ClosedError } from "@felix/client/errors";
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { connectTo } from "../../support/dev_client.ts";
+import { installClient } from "../../compatibility/programs/released_client.ts";
+import { connectTo, optionsFor } from "../../support/dev_client.ts";
 import { freePortRange } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
+import { temporaryFolder } from "../../support/temporary_folder.ts";
 import type { Untyped } from "./library.ts";
 import { Stage } from "./scenes.ts";
 import { captureWarnings } from "../../support/warnings.ts";
@@ -32,22 +35,31 @@ function node({ name: queueName }: Stage, name: string, children: object[] = [],
   return { name, queueName, children, opts };
 }
 
-Deno.test("BullMQ's flows on Felix", (test) => testFlows(test, true));
-Deno.test("BullMQ's flows before deno_job_dependencies", (test) => testFlows(test, false));
+Deno.test("BullMQ's flows on Felix", (test) => testFlows(test, { connect, bullmqBackend }));
 
-async function testFlows(test: Deno.TestContext, hasTables: boolean) {
+Deno.test("stored flows whose parents have no table continue", async (test) => {
+  // The client of 0.11.0 adds such parents if the broker seems to have no tables.
+  await using folder = await temporaryFolder();
+  await installClient("d3f800c", folder.path);
+  const load = (file: string) => import(`file://${folder.path}/client/${file}`);
+  (await load("adapters/bullmq/shared_queue.ts")).SharedQueue.prototype.hasTables = () => false;
+  await testFlows(test, { ...await load("mod.ts"), ...await load("adapters/bullmq.ts") });
+});
+
+/** The library that adds the flows. Today's works them. */
+interface Producer {
+  readonly connect: typeof connect;
+  readonly bullmqBackend: typeof bullmqBackend;
+}
+
+async function testFlows(test: Deno.TestContext, adder: Producer) {
   const streams = QUEUES.flatMap((name) => [name, `${name}-other`])
     .map((name) => ({ name, durable: true, creation: 7 }));
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
   const port = await freePortRange(1);
   await using broker = await DevBroker.start({ durable: true, catalog, port });
   await using client = await connectTo(broker);
-  using restored = new DisposableStack();
-  const links = Object.getPrototypeOf(await (client.queue("refused") as Untyped).link());
-  const ask = restored.adopt(links.ask, (original) => links.ask = original);
-  links.ask = async function (...all: unknown[]) {
-    return { ...await ask.apply(this, all), ...!hasTables && { has_dependencies: false } };
-  };
+  await using addingClient = await adder.connect(optionsFor(broker));
   const runs: string[] = [];
   const run = async (job: Untyped) => {
     const result = `${job.name}(${Object.values(await job.getChildrenValues()).sort()})`;
@@ -59,17 +71,21 @@ async function testFlows(test: Deno.TestContext, hasTables: boolean) {
     test.step(what, async () => {
       await using one = new Stage(name, {}, () => bullmqBackend(client, { timeoutMs: 30_000 }));
       await using two = one.other();
+      const backend = () => adder.bullmqBackend(addingClient, { timeoutMs: 30_000 });
+      await using adding = new Stage(name, {}, backend);
+      one.producer = () => adding.producer();
       runs.length = 0;
       await play(one, two);
     });
   /** Calls `act` in a process that gets no further than its first `adds` writes of jobs. */
   const dying = async (name: string, adds: number, act: (stage: Stage) => Promise<unknown>) => {
-    await using own = await connectTo(broker);
+    const library = adds === 0 ? { connect, bullmqBackend } : adder;
+    await using own = await library.connect(optionsFor(broker));
     const { jobs } = await (own.queue(name) as Untyped).link();
     const add = jobs.add.bind(jobs);
     const death = new ClosedError({ message: "died", operation: "queue.add" });
     jobs.add = (...all: unknown[]) => adds-- > 0 ? add(...all) : Promise.reject(death);
-    await using stage = new Stage(name, {}, () => bullmqBackend(own));
+    await using stage = new Stage(name, {}, () => library.bullmqBackend(own));
     await act(stage);
   };
 
@@ -77,18 +93,9 @@ async function testFlows(test: Deno.TestContext, hasTables: boolean) {
     using _warnings = captureWarnings(/does not support/);
     const producer = one.producer();
     const flow = (opts = {}, own = {}) => node(one, "root", [node(two, "leaf", [], opts)], own);
-    const { job } = await producer.add(flow({ jobId: "leaf" }, { jobId: "root" }));
-    const parent = { id: job.id, queue: job.queueQualifiedName };
+    await producer.add(flow({ jobId: "leaf" }, { jobId: "root" }));
     const bulk = (last: object) => () => producer.addBulk([flow(), last]);
-    const needTables = {
-      "option parent": bulk(flow({}, { parent })),
-      parent: () => two.queue.add("late", {}, { parent }),
-      continueParentOnFailure: bulk(flow({ continueParentOnFailure: true })),
-      ignoreDependencyOnFailure: bulk(flow({ ignoreDependencyOnFailure: true })),
-      removeDependencyOnFailure: bulk(flow({ removeDependencyOnFailure: true })),
-    };
     const calls = {
-      ...!hasTables && needTables,
       lifo: bulk(flow({ lifo: true })),
       deduplication: bulk(node(one, "alone", [], { deduplication: { id: "same" } })),
       "jobId leaf": bulk(flow({ jobId: "leaf" })),
@@ -96,7 +103,7 @@ async function testFlows(test: Deno.TestContext, hasTables: boolean) {
       "7 MB": bulk({ ...flow(), data: "x".repeat(7_000_000) }),
     };
     for (const [name, call] of Object.entries(calls)) {
-      await assertRejects(call, UnsupportedError, name);
+      assertEquals((await assertRejects(call, Error, name)).name, "UnsupportedError");
     }
     assertEquals([await one.queue.count(), await two.queue.count()], [1, 1]);
     await one.queue.obliterate();

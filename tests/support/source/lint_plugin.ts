@@ -128,15 +128,6 @@ const rules = {
     },
   ),
 
-  "runs-on-node-20": rule(
-    (path) => /^(?:client\/(?!cli\/)|wire\/|testing\.ts$)/.test(path) && !isForTests(path),
-    (report) =>
-      members(
-        /^(?:Promise\.(?:withResolvers|try)|(?:Map|Object)\.groupBy|Array\.fromAsync)$/,
-        (node, name) => report(node, `${name}: Node 20 lacks it`),
-      ),
-  ),
-
   "awaited-properties": rule(() => true, (report) => ({
     'ExpressionStatement > CallExpression[callee.object.name="fc"][callee.property.name="assert"]':
       (node: Node) => report(node, "await fc.assert, or the test ends before its property has run"),

@@ -3,13 +3,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { CacheLog, StorageError } from "@felix/storage";
 import fc from "fast-check";
-import {
-  groupTest,
-  GroupWorld,
-  type GroupWorldOptions,
-  journalEnvironment,
-  settled,
-} from "../testing/group_fixture.ts";
+import { groupTest, GroupWorld, journalEnvironment, settled } from "../testing/group_fixture.ts";
 import { NEWEST_VERSION, VERSION_KEY } from "./journal_format.ts";
 
 function range(from: number, to: number): number[] {
@@ -179,8 +173,8 @@ Deno.test("acks spanning several bitmap pages survive compaction, seeks and cras
 });
 
 /** Builds a group in which offsets 0 and 1 await a retry, 2 is acked, 3 dead and 4 redriven. */
-async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
-  const world = await GroupWorld.open(5, options);
+async function busyWorld(): Promise<GroupWorld> {
+  const world = await GroupWorld.open(5);
   const group = world.group();
   await world.poll(5);
   await Promise.all([
@@ -215,29 +209,39 @@ Deno.test("a crash after any journal record leaves an operation complete or undo
   }
 });
 
+/** Stores a legacy journal in which 3 is dead and 4 redriven, and `idle` has the cursor 2. */
+async function legacyWorld(): Promise<GroupWorld> {
+  const world = await GroupWorld.open(5);
+  await world.journal.close();
+  const cursors = await CacheLog.open(world.journalLog, journalEnvironment());
+  await cursors.put("idle", Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 2), null, 0);
+  const letters = await CacheLog.open(await world.openDeadLetterLog(), journalEnvironment());
+  await letters.put("workers\x1f3", new Uint8Array(), null, 0);
+  await letters.put("workers\x1f1:bad\x1f3", new Uint8Array(), null, 0);
+  await letters.put("workers\x1f4", new TextEncoder().encode("redriven"), null, 0);
+  await Promise.all([cursors.close(), letters.close()]);
+  await world.restart();
+  return world;
+}
+
 Deno.test("a journal conversion survives a crash after any record", () =>
-  everyPrefix(() => busyWorld({ mayConvert: false }), async (world) => {
-    world.mayConvert = true;
-    await world.group("other").seek("latest", false);
-    world.mayConvert = false;
-  }, async (world) => {
+  everyPrefix(legacyWorld, (world) => world.group("other").seek("latest", false), async (world) => {
     assertEquals(await observe(world), "0#1 1#1 2#1 3#1 4#1 | 3#1:bad");
     await world.groups.actions.discard(world.group(), 3);
-    world.mayConvert = true;
     await world.group().seek("latest", false);
-    world.mayConvert = false;
     await world.crash();
     assertEquals([await observe(world), world.openedLogs], ["4#1 | ", ["group_cursors"]]);
+    assertEquals(await observe(world, "idle"), "2#1 3#1 4#1 | ");
   }));
 
 Deno.test("a journal format conversion loses no group state and no pending write", async () => {
-  const world = await busyWorld({ mayConvert: false });
-  assertEquals(world.journalLog.tail, 0, "nothing that a released broker cannot read");
-  const inFlight = world.group().deadLetter({ offset: 1 }, "late");
-  world.mayConvert = true;
-  await Promise.all([world.group().ack({ offset: 2 }), inFlight]);
+  const world = await legacyWorld();
+  assertEquals(world.journalLog.tail, 1, "opening converts nothing");
+  await world.poll(3);
+  const group = world.group();
+  await Promise.all([group.deadLetter({ offset: 1 }, "late"), group.ack({ offset: 2 })]);
   await world.crash();
-  assertEquals(await observe(world), "0#2 4#1 | 1#1:late,3#1:bad");
+  assertEquals(await observe(world), "0#1 3#1 4#1 | 1#1:late,3#1:bad");
   await world.close();
 });
 

@@ -189,8 +189,9 @@ Deno.test("a deleted group's history is swept, and a new group has none", async 
   assertEquals(partsIn(world), []);
 });
 
-Deno.test("a journal upgrades to version 4 only once all brokers can read it", async () => {
-  const world = await GroupWorld.open(0, { mayRecord: false });
+Deno.test("a journal of version 3 is upgraded by an add, and keeps its outcomes", async () => {
+  const world = await GroupWorld.open(0);
+  world.journal.enableJobs = () => world.journal.raiseVersion(Version.jobs);
   const version = async () =>
     (await world.journal.cache.valuesOf([VERSION_KEY])).get(VERSION_KEY)![0];
   await addNumbered(world, 5);
@@ -205,7 +206,7 @@ Deno.test("a journal upgrades to version 4 only once all brokers can read it", a
   assertEquals([await version(), history.owners.size, idBlocks.size, claims.size], [3, 0, 0, 0]);
   assertEquals([retries.get(2)!.detail, letters.get(3)!.sinceMs], [undefined, undefined]);
 
-  world.mayRecord = true;
+  await world.restart();
   await addNumbered(world, 1);
   assertEquals([await version(), (await claim(world, 2)).got], [Version.records, "2#2 4#1"]);
   await world.group().ack({ offset: 4 });

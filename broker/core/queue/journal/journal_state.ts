@@ -90,11 +90,10 @@ export class JournalState {
     return isKnown;
   }
 
-  /** Applies a change of the legacy dead-letter log. */
-  applyLegacy(name: string, offset: number, letter: Letter | null): void {
+  /** Adds an entry of the legacy dead-letter log. */
+  applyLegacy(name: string, offset: number, letter: Letter): void {
     const group = this.#beginChange(name);
-    if (letter === null) group.letters.delete(offset);
-    else group.letters.set(offset, letter);
+    group.letters.set(offset, letter);
     this.#endChange(name, group);
   }
 

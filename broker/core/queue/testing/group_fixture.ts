@@ -85,10 +85,6 @@ export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly ackFsync?: "periodic";
   /** Keeps everything in this directory instead of on the simulated disk. */
   readonly directory?: string;
-  /** False: the journal starts in the legacy format. */
-  readonly mayConvert?: boolean;
-  /** False: the journal is not upgraded beyond version 3. */
-  readonly mayRecord?: boolean;
   readonly compactionFloorBytes?: number;
 }
 
@@ -110,8 +106,6 @@ export class GroupWorld {
   journalLog!: SegmentLog;
   /** The logs that the journal has opened since the last start. */
   openedLogs: string[] = [];
-  mayConvert: boolean;
-  mayRecord: boolean;
   /** How far the wall clock is ahead of the monotonic clock. */
   wallOffsetMs = 1_700_000_000_000;
   isClockTrusted = true;
@@ -120,8 +114,6 @@ export class GroupWorld {
 
   private constructor(options: GroupWorldOptions) {
     this.#options = options;
-    this.mayConvert = options.mayConvert ?? true;
-    this.mayRecord = options.mayRecord ?? true;
   }
 
   get wallMs(): number {
@@ -130,6 +122,11 @@ export class GroupWorld {
 
   get hasDeadLetterLog(): boolean {
     return this.#store.has("dead-letters", KEY);
+  }
+
+  /** Opens or creates the dead-letter log of the legacy format. */
+  openDeadLetterLog(): Promise<SegmentLog> {
+    return this.#store.openLog("dead-letters", KEY);
   }
 
   /** Opens a shard with `records` records. Each payload is the record's offset as text. */
@@ -250,10 +247,8 @@ export class GroupWorld {
       open: async (name) => {
         this.openedLogs.push(name);
         if (name === "group_cursors") return { log: this.journalLog };
-        return { log: await this.#store.openLog("dead-letters", KEY) };
+        return { log: await this.openDeadLetterLog() };
       },
-      mayConvert: () => this.mayConvert,
-      mayRecord: () => this.mayRecord,
     });
     this.groups = await ShardGroups.open(this.shard, this.log, this.journal, {
       settings: { ...SETTINGS, ...settings },

@@ -317,22 +317,6 @@ export class GroupModel {
     this.#handedOut = this.#cursor ?? 0;
   }
 
-  /**
-   * Simulates a restart with the legacy journal format, which loses the claims, attempt counts,
-   * delays and acks above the cursor.
-   */
-  restartLegacy(): void {
-    const cursor = this.#cursor ?? 0;
-    this.#wasPolled = false;
-    for (const [offset, entry] of this.#entries.entries()) {
-      const isOwed = offset < cursor && entry.letter === "redriven";
-      entry.state = isOwed ? "owed" : offset < cursor ? "finished" : "unseen";
-      entry.attempts = 0;
-    }
-    this.#inherited = null;
-    this.#handedOut = cursor;
-  }
-
   /** Releases lapsed claims. */
   lapse(nowMs: number): void {
     const byEnd = [...this.#byBackOff].sort((one, other) => one.untilMs - other.untilMs);

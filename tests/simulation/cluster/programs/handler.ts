@@ -1,6 +1,6 @@
 // Runs a generated program as a job's handler, and records every run of a step's function.
 
-import type { HandlerJob, QueueHandle, WorkflowJob, WorkOptions } from "@felix/client";
+import type { HandlerJob, QueueHandle, WorkOptions } from "@felix/client";
 import { JobError } from "@felix/client/errors";
 import { sleep } from "../../../support/poll.ts";
 import type { Period } from "../scheduler.ts";
@@ -80,7 +80,7 @@ export function dataOf(index: number): number {
 }
 
 /** Stores a result under the name of the program's first part, which the restart must discard. */
-export async function restartFirst(job: WorkflowJob<number>): Promise<never> {
+export async function restartFirst(job: HandlerJob<number>): Promise<never> {
   await job.step("p.0", () => "stale");
   await job.sleep("before", 100);
   return await job.restart(-job.data, { delayMs: 100 });

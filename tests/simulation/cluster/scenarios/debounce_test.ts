@@ -1,7 +1,6 @@
 // Jobs with `overlap: "wait"` in a cluster (spec/jobs.md §3).
 
-import { FelixError } from "@felix/client/errors";
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import { DEBOUNCED, WORKED } from "../cluster.ts";
 import type { Scenarios } from "../scenario.ts";
@@ -11,30 +10,6 @@ import { create, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 export const SCENARIOS: Scenarios = {
-  "a job that waits for another needs its feature": {
-    async run(cluster) {
-      // A new cluster enables only the features that all its brokers support.
-      const { plane } = cluster;
-      const { supported } = await plane.ask<{ supported: string[] }>("GET", "/v1/fleet/features");
-      const features = supported.filter((name) => name !== "deno_0_11");
-      const older = { node_id: "old", advertise_addr: "192.0.2.99:5001", region: "local" };
-      await plane.ask("POST", "/v1/nodes", { ...older, features });
-      await cluster.createStream("first", { replication_factor: 1 });
-      await poll(() => cluster.assignment("first"));
-      await cluster.deleteStream("first");
-      await plane.ask("POST", "/v1/nodes/old/deregister", {});
-      await create(cluster, "stream", "orders");
-
-      const queue = (await cluster.connect()).queue("orders");
-      const add = () => queue.add(1, { id: "doc", overlap: "wait" });
-      const cure = "felix feature finalize deno_0_11";
-      await Promise.all([assertRejects(add, FelixError, cure), queue.add(2)]);
-      assertEquals(await queue.job("doc").info(), null);
-      await poll(() => plane.ask("POST", "/v1/fleet/features/deno_0_11/finalize", {}));
-      await poll(add);
-    },
-  },
-
   "a new leader lets a job wait for the previous one": {
     async run(cluster) {
       const [leader] = await create(cluster, "stream", "orders");

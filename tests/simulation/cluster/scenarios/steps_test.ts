@@ -1,7 +1,7 @@
 // What a handler's calls promise beyond the order of a replay (spec/jobs.md §8), in virtual time.
 
 import type { FelixClient, HandlerJob, JobHandle, QueueHandle, WorkOptions } from "@felix/client";
-import { FelixError, JobError, TimeoutError } from "@felix/client/errors";
+import { JobError, TimeoutError } from "@felix/client/errors";
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
@@ -257,41 +257,6 @@ export const SCENARIOS: Scenarios = {
     await job.send("approval", true);
     assertEquals(await job.result(SOON), "shipped");
   }),
-
-  "restarts, reruns and early values wait for their feature": {
-    async run(cluster) {
-      // A new cluster enables only the features that all its brokers support.
-      const { plane } = cluster;
-      const { supported } = await plane.ask<{ supported: string[] }>("GET", "/v1/fleet/features");
-      const features = supported.filter((name) => name !== "deno_job_terms");
-      const older = { node_id: "old", advertise_addr: "192.0.2.99:5001", region: "local" };
-      await plane.ask("POST", "/v1/nodes", { ...older, features });
-      await cluster.createStream("first", { replication_factor: 1 });
-      await poll(() => cluster.assignment("first"));
-      await cluster.deleteStream("first");
-      await plane.ask("POST", "/v1/nodes/old/deregister", {});
-      await create(cluster, "stream", "orders");
-
-      const [queue, runs] = [(await cluster.connect()).queue("orders"), [] as unknown[]];
-      queue.work(async (job) => {
-        await job.step("a", () => runs.push(job.data));
-        return job.data === "first" ? await job.restart("second") : await job.waitFor("ok");
-      });
-      const job = await queue.add("first", { attempts: 1 });
-      const delayed = await queue.add("delayed", { delayMs: DAY_MS });
-      const cure = "felix feature finalize deno_job_terms";
-      await assertRejects(() => job.result(SOON), JobError, cure);
-      await assertRejects(() => job.retry({ rerun: ["a"] }), FelixError, cure);
-      await assertRejects(() => delayed.send("ok", 1), JobError, cure);
-      assertEquals([(await job.info())!.state, runs], ["dead", ["first"]]);
-
-      await poll(() => plane.ask("POST", "/v1/fleet/features/deno_job_terms/finalize", {}));
-      assertEquals(await poll(() => delayed.send("ok", 1)), "stored");
-      await job.retry({ rerun: ["a"] });
-      await job.send("ok", 2);
-      assertEquals([await job.result(SOON), runs], [2, ["first", "first", "second"]]);
-    },
-  },
 
   "a step that is not awaited runs before its job completes": withQueues(async ({ queue }) => {
     let mails = 0;

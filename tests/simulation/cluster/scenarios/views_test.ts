@@ -1,7 +1,6 @@
 // Groups that are ordered by shard, in a cluster (spec/semantics.md §8.13).
 
-import { FelixError } from "@felix/client/errors";
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { Scenarios } from "../scenario.ts";
 import { create, nextLeader } from "./scene.ts";
@@ -11,29 +10,6 @@ const BY_SHARD = { ordered: "shard" } as const;
 const PAYLOADS = Array.from({ length: 300 }, (_, at) => `${at}`);
 
 export const SCENARIOS: Scenarios = {
-  "the order by shard waits for its feature": {
-    async run(cluster) {
-      // A new cluster enables only the features that all its brokers support.
-      const { plane } = cluster;
-      const { supported } = await plane.ask<{ supported: string[] }>("GET", "/v1/fleet/features");
-      const features = supported.filter((name) => name !== "deno_0_8");
-      const older = { node_id: "old", advertise_addr: "192.0.2.99:5001", region: "local" };
-      await plane.ask("POST", "/v1/nodes", { ...older, features });
-      await cluster.createStream("first", { replication_factor: 1 });
-      await poll(() => cluster.assignment("first"));
-      await cluster.deleteStream("first");
-      await plane.ask("POST", "/v1/nodes/old/deregister", {});
-      await create(cluster, "stream", "orders");
-
-      const group = (await cluster.connect()).group("orders", "view", BY_SHARD);
-      await assertRejects(() => group.poll(), FelixError, "felix feature finalize deno_0_8");
-      assertEquals((await group.describe()).ordered, undefined);
-      await poll(() => plane.ask("POST", "/v1/fleet/features/deno_0_8/finalize", {}));
-      await poll(() => group.seek("earliest"));
-      assertEquals((await group.describe()).wholeShard, true);
-    },
-  },
-
   "a new leader takes the ack of a run, and nothing is repeated": {
     async run(cluster) {
       const [leader] = await create(cluster, "stream", "orders");

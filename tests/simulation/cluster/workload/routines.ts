@@ -2,7 +2,7 @@
 // key, group or stream, so it can predict every result. A failed write ends it. Reads are retried,
 // so they verify after a fault what was acknowledged before it.
 
-import type { FelixClient, FullCacheHandle } from "@felix/client";
+import type { CacheHandle, FelixClient } from "@felix/client";
 import { CursorError } from "@felix/client/errors";
 import { assert, assertEquals } from "@std/assert";
 import { CACHE, CALL_MS, QUEUE } from "../../../cluster/campaign/ground.ts";
@@ -59,7 +59,7 @@ const expireKey: Routine = async (client, key, { scheduler }) => {
 
 /** Removes one key's TTL, and clears a prefix beside that key. */
 const clearKeys: Routine = async (client, id, { scheduler }) => {
-  const cache = client.cache(CACHE) as FullCacheHandle;
+  const cache = client.cache(CACHE) as CacheHandle;
   await cache.put(id, id, { ...CALL, ttlMs: 3_600_000 });
   const isTouched = await cache.touch(id, { ...CALL, ttlMs: null });
   if (scheduler.hasClockJumped && !isTouched) return;
@@ -75,7 +75,7 @@ const clearKeys: Routine = async (client, id, { scheduler }) => {
 
 /** Overfills a cache: it returns to its limit, keeps its lock, and no evicted entry comes back. */
 const evictKeys: Routine = async (client, id) => {
-  const cache = client.cache(EVICTING) as FullCacheHandle;
+  const cache = client.cache(EVICTING) as CacheHandle;
   const [lock, value] = ["held\u001fmutex", id.padEnd(EVICTING_BYTES / 4)];
   const keys = Array.from({ length: 6 }, (_, at) => `${id}/${at}`);
   await cache.put(lock, id, CALL);

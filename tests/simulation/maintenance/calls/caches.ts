@@ -1,6 +1,6 @@
 // The rows of caches, counters and locks.
 
-import type { CounterHandle, FelixClient, IterableCacheHandle as Cache } from "@felix/client";
+import type { CacheHandle as Cache, CounterHandle, FelixClient } from "@felix/client";
 import { after, call, count, first, HOUR_MS, KEYS, type Row, rowsOn } from "./row.ts";
 
 const cacheOf = (client: FelixClient, name: string): Cache => client.cache(name);
@@ -14,7 +14,7 @@ const KEYED = rowsOn("cache", cacheOf, {
   "CacheHandle.getText": after(put, (cache, key) => cache.getText(key)),
   "CacheHandle.entry": after(put, async (cache, key) => (await cache.entry(key))?.text()),
   "CacheHandle.delete": after(put, (cache, key) => cache.delete(key)),
-  "FullCacheHandle.touch": after(put, (cache, key) => cache.touch(key, { ttlMs: 60_000 })),
+  "CacheHandle.touch": after(put, (cache, key) => cache.touch(key, { ttlMs: 60_000 })),
   "CacheHandle.putIf": call(async (cache, key) => await create(cache, key) !== null),
   "CacheHandle.putIf, with a logId": after(
     (cache, key) => put(cache, key).then(() => cache.entry(key)),
@@ -23,12 +23,12 @@ const KEYED = rowsOn("cache", cacheOf, {
   ),
   "CacheHandle.deleteIf": after(create, (cache, key, version) => cache.deleteIf(key, version!)),
   "CacheHandle.getOrSet": call((cache, key) => cache.getOrSet(key, () => "v")),
-  "FullCacheHandle.clear": after(
+  "CacheHandle.clear": after(
     (cache, id) => Promise.all(KEYS.slice(4).map((key) => put(cache, `${id}/${key}`))),
     (cache, id) => cache.clear({ prefix: `${id}/` }),
   ),
-  "LockingCacheHandle.withLock": call((cache, name) => cache.withLock(name, () => 1)),
-  "LockingCacheHandle.tryLock": call(async (cache, name) => {
+  "CacheHandle.withLock": call((cache, name) => cache.withLock(name, () => 1)),
+  "CacheHandle.tryLock": call(async (cache, name) => {
     await using lock = await cache.tryLock(name);
     return lock !== null;
   }),
@@ -66,8 +66,8 @@ const WHOLE = rowsOn("table", cacheOf, {
   "CacheHandle.getMany": call(async (table) => (await table.getMany(KEYS)).size),
   "CacheHandle.keys": call(async (table) => (await table.keys()).keys),
   "CacheHandle.shards": call((table) => table.shards()),
-  "IterableCacheHandle.entries": call((table) => count(table.entries())),
-  "FullCacheHandle.stats": call(async (table) => (await table.stats()).entries),
+  "CacheHandle.entries": call((table) => count(table.entries())),
+  "CacheHandle.stats": call(async (table) => (await table.stats()).entries),
   "CacheHandle.watch, of the retained values": call(async (table) => {
     await using watch = await table.watch({ prefix: "", retained: true });
     const keys = new Set<string>();

@@ -1,7 +1,7 @@
 // The rows of consumer groups. A row that changes a group has a new one, on the three records of
 // `pool`.
 
-import type { BatchGroupHandle, GroupHandle, GroupWorker } from "@felix/client";
+import type { GroupHandle, GroupWorker } from "@felix/client";
 import { after, call, count, HOUR_MS, type Row, rowsOn, texts } from "./row.ts";
 
 async function hold(group: GroupHandle) {
@@ -32,7 +32,7 @@ export async function handleAll(start: (handle: (count: number) => void) => Grou
   return handled;
 }
 
-const CHANGES = rowsOn("pool", (client, name, id): BatchGroupHandle => client.group(name, id), {
+const CHANGES = rowsOn("pool", (client, name, id): GroupHandle => client.group(name, id), {
   "GroupHandle.poll": call(async (group) => texts(await group.poll({ maxRecords: 1 }))),
   "GroupHandle.poll, without a wait": call(async (group) => texts(await group.poll({ waitMs: 0 }))),
   "ClaimControl.ack": after(hold, (group, _id, claim) => claim.ack().then(() => state(group))),
@@ -57,7 +57,7 @@ const CHANGES = rowsOn("pool", (client, name, id): BatchGroupHandle => client.gr
   "GroupHandle.consume and GroupWorker.stop": call((group) =>
     handleAll((handle) => group.consume(() => handle(1)))
   ),
-  "BatchGroupHandle.consumeBatch": call((group) =>
+  "GroupHandle.consumeBatch": call((group) =>
     handleAll((handle) => group.consumeBatch((records) => handle(records.length)))
   ),
 });

@@ -29,8 +29,6 @@ function sender(client: FelixClient, resource: string, id: string): Send {
       params: { ...own, ...request.params },
       query: queryOf(route, Object.fromEntries(query.map(([name, text]) => [name, [text]]))),
       body: bodyOf(route, new TextEncoder().encode(JSON.stringify(request.body ?? {}))),
-      namesLogs: true,
-      hasJobTerms: true,
       rules: null,
       smallSources: new SmallSources(),
       exchange: { read: (_bytes, read) => read() },

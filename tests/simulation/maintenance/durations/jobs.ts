@@ -1,7 +1,7 @@
 // What lasts in a queue: delays, limits, schedules, claims, steps and retention.
 
 import type { JobOptions, QueueHandle, QueueSettings, WorkOptions } from "@felix/client";
-import type { WorkflowJob } from "@felix/client";
+import type { HandlerJob } from "@felix/client";
 import { sleep } from "../../../support/poll.ts";
 import { failure } from "../answer.ts";
 import { END_MS, follow, LASTS_MS, type Row, rowsOf, type Scene, type Time } from "./row.ts";
@@ -19,7 +19,7 @@ async function claim(queue: QueueHandle, visibilityMs?: number) {
 /** The times at which a worker starts the queue's jobs. `run` counts from 1. */
 async function starts(
   { queue, now, at }: Scene,
-  handler: (job: WorkflowJob, run: number) => unknown = () => {},
+  handler: (job: HandlerJob, run: number) => unknown = () => {},
   options: WorkOptions = {},
 ): Promise<Time[]> {
   const times: Time[] = [];
@@ -94,11 +94,11 @@ const DELAYS: Record<string, Row["run"]> = {
     { keyConcurrency: 1, keySlots: "running" },
     (job, run) => run === 1 && job.retryAfter(LASTS_MS, { wholeKey: true }),
   ),
-  "timeoutMs, of WorkflowJob.waitFor": startsOfOne(
+  "timeoutMs, of HandlerJob.waitFor": startsOfOne(
     {},
     (job) => job.waitFor("s", { timeoutMs: LASTS_MS }),
   ),
-  "delayMs, of WorkflowJob.restart": startsOfOne(
+  "delayMs, of HandlerJob.restart": startsOfOne(
     {},
     (job) => job.data === 1 && job.restart(2, DELAY),
   ),

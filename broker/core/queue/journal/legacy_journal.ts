@@ -1,19 +1,26 @@
-// The legacy journal format stores dead letters in a separate log (spec/storage.md §13.4). That log
-// must contain only what older brokers can read.
+// Reads a journal of the legacy format, which has its dead letters in a separate log, and converts
+// it (spec/storage.md §13.4). Rule: nothing is written to that log.
 
-import { StorageError } from "@felix/storage";
-import type { CacheLog } from "@felix/storage";
-import { type DeadLetterCause, type Letter, SEPARATOR } from "./journal_format.ts";
+import { type CacheLog, StorageError } from "@felix/storage";
+import {
+  type DeadLetterCause,
+  encodeLetter,
+  encodePosition,
+  entryKey,
+  LEGACY_EPOCHS,
+  type Letter,
+  SEPARATOR,
+  Version,
+  VERSION_KEY,
+} from "./journal_format.ts";
+import type { StoredGroup } from "./journal_state.ts";
 
-const DEAD = new Uint8Array(0);
 const REDRIVEN = new TextEncoder().encode("redriven");
 
+/** The contents of a legacy dead-letter log. */
 export class LegacyDeadLetters {
   readonly #states = new Map<string, Letter["state"]>();
-  /**
-   * The cause of each dead letter, as `attempts:reason`. In the log, the cause is part of an extra
-   * key, because older brokers reject values that they do not know.
-   */
+  /** The cause of each dead letter, as `attempts:reason`. In the log, it is part of a key. */
   readonly #causes = new Map<string, string>();
 
   /** Applies a record of the log named `label`. @throws {StorageError} `corruption` */
@@ -50,25 +57,34 @@ export class LegacyDeadLetters {
     const [, attempts = 0, reason = ""] = /^(\d+):(.*)$/s.exec(cause) ?? [];
     return { attempts: Number(attempts), reason };
   }
+}
 
-  /** Writes or deletes a dead letter. @throws {StorageError} */
-  async write(log: CacheLog, group: string, offset: number, letter: Letter | null): Promise<void> {
-    const key = keyOf(group, offset);
-    // Delete the old cause first and write the new one last, so that a crash cannot leave a cause
-    // without its dead letter.
-    const writes: Promise<unknown>[] = [];
-    const before = this.#causes.get(key);
-    this.#causes.delete(key);
-    if (before !== undefined) writes.push(log.erase(keyOf(group, before, offset)));
-    if (letter === null) writes.push(log.erase(key));
-    else writes.push(log.put(key, letter.state === "dead" ? DEAD : REDRIVEN, null, 0));
-    if (letter?.state === "dead") {
-      const cause = `${letter.attempts}:${letter.reason}`;
-      this.#causes.set(key, cause);
-      writes.push(log.put(keyOf(group, cause, offset), DEAD, null, 0));
-    }
-    await Promise.all(writes);
-  }
+/** An open legacy dead-letter log. */
+export interface LegacyLog {
+  readonly cache: CacheLog;
+  readonly letters: LegacyDeadLetters;
+}
+
+/**
+ * Copies the dead letters of `groups` into the main log, through `append`. The legacy log stays
+ * valid until the caller raises the version, so this is safe to repeat after a crash.
+ * @throws {StorageError}
+ */
+export async function copyDeadLetters(
+  legacy: LegacyLog,
+  groups: ReadonlyMap<string, StoredGroup>,
+  append: (key: string, value: Uint8Array) => Promise<unknown>,
+): Promise<void> {
+  await legacy.cache.projection.writes.secure();
+  await append(VERSION_KEY, Uint8Array.of(Version.converting));
+  const unmoved = encodePosition({ ...LEGACY_EPOCHS, cursor: null });
+  await Promise.all([...groups].flatMap(([name, { position, letters }]) => [
+    ...position === null ? [append(name, unmoved)] : [],
+    ...letters.keys().toArray().map((offset) => {
+      const letter = { ...legacy.letters.causeOf(name, offset), ...letters.get(offset)! };
+      return append(entryKey("letter", name, offset), encodeLetter(letter));
+    }),
+  ]));
 }
 
 function keyOf(...parts: readonly (string | number)[]): string {
