@@ -56,7 +56,7 @@ async function run(args: readonly string[]): Promise<number> {
     Deno.stderr.writeSync(new TextEncoder().encode(text));
     return 2;
   }
-  return await (await import("@felix/client/cli")).runFelix(
+  return await (await import("@felix/cli")).runFelix(
     args,
     OTHERS,
     async (options) => (await import("@felix/console")).serveLocalConsole(options),

@@ -12,8 +12,13 @@
  * @module
  */
 
-export { startFelix, TestBrokerError } from "./testing/test_broker.ts";
-export type { TestBroker, TestBrokerOptions } from "./testing/test_broker.ts";
-export { testJob } from "./testing/test_job.ts";
-export { TestJobError } from "./testing/test_job_types.ts";
-export type { RunnableJob, TestCall, TestJob, TestJobOptions } from "./testing/test_job_types.ts";
+export { startFelix, TestBrokerError } from "./cli/test_broker.ts";
+export type { TestBroker, TestBrokerOptions } from "./cli/test_broker.ts";
+export { testJob } from "./client/jobs/test_job/test_job.ts";
+export { TestJobError } from "./client/jobs/test_job/test_job_types.ts";
+export type {
+  RunnableJob,
+  TestCall,
+  TestJob,
+  TestJobOptions,
+} from "./client/jobs/test_job/test_job_types.ts";

@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_HI_ACK_DURABILITY, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { FEATURE_EXTENDED, GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
-import { clusterOf } from "../cli/mirror/client_cluster.ts";
+import { clusterOf } from "../../cli/mirror/client_cluster.ts";
 import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";

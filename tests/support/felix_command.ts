@@ -4,12 +4,12 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { dirname, resolve } from "@std/path";
-import { Call } from "../../client/cli/call.ts";
-import { parseCommandLine } from "../../client/cli/command_line.ts";
-import { COMMANDS } from "../../client/cli/commands.ts";
-import { exitCodeOf } from "../../client/cli/exit_code.ts";
-import type { CommandHost } from "../../client/cli/host.ts";
-import { runCommand } from "../../client/cli/run_command.ts";
+import { Call } from "../../cli/call.ts";
+import { parseCommandLine } from "../../cli/command_line.ts";
+import { COMMANDS } from "../../cli/commands.ts";
+import { exitCodeOf } from "../../cli/exit_code.ts";
+import type { CommandHost } from "../../cli/host.ts";
+import { runCommand } from "../../cli/run_command.ts";
 import { routeTo } from "./dev_client.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import type { DevBroker } from "./servers.ts";

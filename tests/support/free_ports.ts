@@ -5,7 +5,7 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "@std/path";
-import { BLOCKED_PORTS } from "../../client/cli/cluster/blocked_ports.ts";
+import { BLOCKED_PORTS } from "../../cli/cluster/blocked_ports.ts";
 import { IN_MEMORY } from "./permissions.ts";
 
 /** Start of the allocated range. Local control planes use the 10,000 ports above that range. */

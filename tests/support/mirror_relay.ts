@@ -2,15 +2,15 @@
 // and renders a relay's metrics.
 
 import type { FelixClient } from "@felix/client";
-import { clusterOf } from "../../client/cli/mirror/client_cluster.ts";
-import { SYSTEM_CLOCK } from "../../client/cli/mirror/cluster.ts";
-import { promote } from "../../client/cli/mirror/promotion.ts";
-import { Relay, type RelayOptions } from "../../client/cli/mirror/relay.ts";
-import { NEW_SHARD, newState } from "../../client/cli/mirror/state.ts";
-import { MirrorStoppedError } from "../../client/cli/mirror/stop.ts";
-import { metricsPage } from "../../client/cli/mirror/watch.ts";
+import { clusterOf } from "../../cli/mirror/client_cluster.ts";
+import { SYSTEM_CLOCK } from "../../cli/mirror/cluster.ts";
+import { promote } from "../../cli/mirror/promotion.ts";
+import { Relay, type RelayOptions } from "../../cli/mirror/relay.ts";
+import { NEW_SHARD, newState } from "../../cli/mirror/state.ts";
+import { MirrorStoppedError } from "../../cli/mirror/stop.ts";
+import { metricsPage } from "../../cli/mirror/watch.ts";
 
-export { STATE_CACHE } from "../../client/cli/mirror/client_cluster.ts";
+export { STATE_CACHE } from "../../cli/mirror/client_cluster.ts";
 
 /** The streams of a relay, its log, and the options that differ from the command's defaults. */
 export type RelaySettings =

@@ -3,7 +3,7 @@
 
 import type { FelixClient } from "@felix/client";
 import type { BackupShard } from "@felix/wire";
-import { Site } from "../../client/cli/backup/site.ts";
+import { Site } from "../../cli/backup/site.ts";
 
 /** How long a transfer that fails is retried. */
 const TIMEOUT_MS = 5000;

@@ -2,13 +2,13 @@
 // get their clients from the test, since flags cannot name an in-memory network.
 
 import type { ConnectOptions, FelixClient } from "@felix/client";
-import { Call } from "../../client/cli/call.ts";
-import { parseCommandLine } from "../../client/cli/command_line.ts";
-import { exitCodeOf } from "../../client/cli/exit_code.ts";
-import type { CommandHost } from "../../client/cli/host.ts";
-import { clusterOf } from "../../client/cli/mirror/client_cluster.ts";
-import { MIRROR_COMMANDS } from "../../client/cli/mirror/mirror_commands.ts";
-import { runMirrors } from "../../client/cli/mirror/run_mirrors.ts";
+import { Call } from "../../cli/call.ts";
+import { parseCommandLine } from "../../cli/command_line.ts";
+import { exitCodeOf } from "../../cli/exit_code.ts";
+import type { CommandHost } from "../../cli/host.ts";
+import { clusterOf } from "../../cli/mirror/client_cluster.ts";
+import { MIRROR_COMMANDS } from "../../cli/mirror/mirror_commands.ts";
+import { runMirrors } from "../../cli/mirror/run_mirrors.ts";
 import { connectTo } from "./dev_client.ts";
 import type { Outcome } from "./felix_command.ts";
 import { DevBroker } from "./servers.ts";

@@ -2,9 +2,9 @@
 // on another broker. The HTTP server itself needs real sockets, so its own shutdown is not here.
 
 import type { FelixClient } from "@felix/client";
-import { bodyOf, queryOf } from "../../../../gateway/route.ts";
-import { ROUTES } from "../../../../gateway/routes/all.ts";
-import { SmallSources } from "../../../../gateway/small_sources.ts";
+import { bodyOf, queryOf } from "../../../../broker/gateway/route.ts";
+import { ROUTES } from "../../../../broker/gateway/routes/all.ts";
+import { SmallSources } from "../../../../broker/gateway/small_sources.ts";
 import { after, call, HOUR_MS, LATER, type Resource, type Row, rowsOn, YEARLY } from "./row.ts";
 
 export const ROUTE_IDS: readonly string[] = ROUTES.map(({ id }) => id);

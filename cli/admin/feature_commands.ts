@@ -1,0 +1,64 @@
+// `felix feature`: fleet-wide features. Enabling one is irreversible.
+
+import { AdminError } from "../../client/admin/http/admin_error.ts";
+import type { Features } from "../../client/admin/features.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { listing, showing } from "./command_forms.ts";
+import { YES } from "../arguments.ts";
+import { usageError } from "../flags.ts";
+
+export const FEATURE_COMMANDS: readonly Command[] = [
+  listing({
+    name: "feature list",
+    summary: "list the features that all serving brokers support, and which are enabled",
+    examples: ["feature list"],
+    items: "features",
+    list: (admin) => admin.features.list(),
+    columns: {
+      FEATURE: ({ name }) => name,
+      SUPPORTED: ({ supported }) => supported,
+      ENABLED: ({ enabled }) => enabled,
+    },
+  }),
+  showing({
+    name: "feature finalize",
+    takes: "[FEATURE]",
+    summary: "enable a feature permanently, or all that end an upgrade",
+    flags: {
+      all: { summary: "enable all features that a new cluster enables" },
+      "dry-run": { summary: "only check whether it can be enabled" },
+      ...YES,
+    },
+    examples: [
+      "feature finalize --all --dry-run",
+      "feature finalize replicated_streams --yes",
+    ],
+    show(admin, call) {
+      const dryRun = call.flags.has("dry-run");
+      if (call.flags.has("all") === (call.args.length > 0)) {
+        usageError("give either FEATURE or --all");
+      }
+      if (call.flags.has("all")) return finalizeAll(admin.features, call, dryRun);
+      if (!dryRun) {
+        call.confirm(`Enable ${call.args[0]} permanently? Brokers without it can no longer join.`);
+      }
+      return admin.features.finalize(call.args[0]!, { dryRun });
+    },
+  }),
+];
+
+async function finalizeAll(api: Features, call: Call, dryRun: boolean): Promise<object> {
+  const { features } = await api.finalizeAll!({ dryRun: true }).catch((error) => {
+    if (!(error instanceof AdminError) || error.status !== 404) throw error;
+    return usageError("--all needs the control plane of a cluster, of 0.8.0 or later");
+  });
+  if (features.length === 0) return { features, dryRun, note: "All of them are enabled already." };
+  const balancing = features.includes("deno_replica_balance")
+    ? " Balancing may copy data between machines."
+    : "";
+  const note = `There is no way back to a release without them.${balancing}`;
+  if (dryRun) return { features, dryRun, note };
+  call.confirm(`Enable ${features.join(", ")} permanently? ${note}`);
+  return { ...await api.finalizeAll!(), note };
+}

@@ -1,0 +1,48 @@
+// The contexts file round-trips, and invalid lines are never ignored.
+
+import { assertEquals, assertThrows } from "@std/assert";
+import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { chosenContext, contextsPath, contextsText, readContexts } from "./contexts.ts";
+import { FlagValues } from "./flags.ts";
+
+const NOTHING = new FlagValues(new Map());
+
+Deno.test("contexts survive a write and read round trip", () => {
+  const shop = new Map([["brokers", "a:1,b:2"], ["token", 'a "b" \\ c'], ["alpn", ""]]);
+  const contexts = { current: "shop", named: new Map([["shop", shop], ["empty", new Map()]]) };
+  assertEquals(readContexts(contextsText(contexts)), contexts);
+  assertEquals(readContexts("# nothing\n\n"), { current: null, named: new Map() });
+  assertEquals(chosenContext(contexts, null).text("brokers"), "a:1,b:2");
+  assertEquals(chosenContext(contexts, "empty").text("brokers"), undefined);
+  assertThrows(() => chosenContext(contexts, "shp"), InvalidArgumentError, "did you mean shop?");
+});
+
+Deno.test("the error for an invalid line of the contexts file names that line", () => {
+  for (const line of ["brokers = 7", "colour = 'red'", 'colour = "red"', "[other]", "alpn"]) {
+    const text = `[contexts.a]\n${line}\n`;
+    assertThrows(() => readContexts(text), InvalidArgumentError, "line 2");
+  }
+});
+
+Deno.test("the contexts file is located by flag, variable, XDG_CONFIG_HOME, then HOME", () => {
+  const environment = { HOME: "/h", XDG_CONFIG_HOME: "/x", FELIX_CLI_CONFIG: "/f" };
+  const flags = new FlagValues(new Map([["config", "/c"]]));
+  assertEquals(contextsPath(flags, environment), "/c");
+  assertEquals(contextsPath(NOTHING, environment), "/f");
+  assertEquals(
+    contextsPath(NOTHING, { HOME: "/h", XDG_CONFIG_HOME: "/x" }),
+    "/x/felix/config.toml",
+  );
+  assertEquals(contextsPath(NOTHING, { HOME: "/h" }), "/h/.config/felix/config.toml");
+  assertEquals(contextsPath(NOTHING, {}), null);
+});
+
+Deno.test("a line of the contexts file may end with a comment", () => {
+  const { named } = readContexts('[contexts.a] # ours\r\ntoken = "x # y"  # "new"\r\n');
+  assertEquals(named, new Map([["a", new Map([["token", "x # y"]])]]));
+});
+
+Deno.test("a current context that does not exist is reported", () => {
+  const contexts = readContexts('current = "shpo"\n');
+  assertThrows(() => chosenContext(contexts, null), InvalidArgumentError, "context shpo");
+});
