@@ -6,7 +6,7 @@ import { arity } from "./command.ts";
 import type { Command } from "./command.ts";
 import { FlagValues, GENERAL_FLAGS, usageError } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
-import { didYouMean } from "../client/internal/nearest.ts";
+import { didYouMean } from "@felix/client/internal";
 
 export type Parsed =
   | { readonly command: Command; readonly args: readonly string[]; readonly flags: FlagValues }

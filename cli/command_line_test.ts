@@ -1,7 +1,7 @@
 // Command line parsing, including mistakes, and the help and command tables.
 
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { readClaim, readPosition } from "./arguments.ts";
 import { arity } from "./command.ts";
 import { parseCommandLine } from "./command_line.ts";
@@ -61,13 +61,13 @@ Deno.test("--help shows the help of the subcommand that it follows", () => {
   assertEquals(parsed("group"), "help group");
   assertEquals(parsed("group dead-letters -h"), "help group dead-letters");
   assertEquals(parsed("group poll --help"), "help group poll");
-  const all = helpText(COMMANDS, [], { log: "look at a log" });
-  for (const word of ["pub STREAM [DATA]", "group COMMAND", "--json", "look at a log"]) {
+  const all = helpText(COMMANDS, []);
+  for (const word of ["pub STREAM [DATA]", "group COMMAND", "--json", "repair a local log"]) {
     assertStringIncludes(all, word);
   }
-  assertStringIncludes(helpText(COMMANDS, ["group", "poll"], {}), "--wait-ms MS");
+  assertStringIncludes(helpText(COMMANDS, ["group", "poll"]), "--wait-ms MS");
   for (const topic of [[], ...Object.keys(TOPICS).map((name) => name.split(" "))]) {
-    const wide = helpText(COMMANDS, topic, {}).split("\n").filter((line) => line.length > 100);
+    const wide = helpText(COMMANDS, topic).split("\n").filter((line) => line.length > 100);
     assertEquals(wide, []);
   }
 });
@@ -128,7 +128,7 @@ Deno.test("every alias runs its command, with the same arguments, flags and help
     assert(typeof line === "object", alias);
     assertEquals([line.command, line.args, line.flag("namespace")], [name, args, "shop"]);
     assertEquals(parsed(`${alias} --help`), `help ${name}`);
-    assertStringIncludes(helpText(COMMANDS, name.split(" "), {}), alias);
+    assertStringIncludes(helpText(COMMANDS, name.split(" ")), alias);
   }
 });
 

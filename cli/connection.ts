@@ -3,12 +3,15 @@
 // broker is on this machine, so an untrusted directory can neither add a trusted CA for a real
 // broker nor leak a token.
 
-import { configFromEnv, developmentOptions, present } from "../client/connect_from_environment.ts";
-import { credentialOptions } from "../client/config/credential_options.ts";
-import { parseDevelopment } from "../client/token/development_file.ts";
-import type { ConnectOptions } from "../client/config/options.ts";
-import { tokenFile } from "../client/token/token_file.ts";
-import type { TokenProvider } from "../client/token/token_provider.ts";
+import { configFromEnv } from "@felix/client";
+import type { ConnectOptions, TokenProvider } from "@felix/client";
+import {
+  credentialOptions,
+  developmentOptions,
+  parseDevelopment,
+  present,
+} from "@felix/client/internal";
+import { tokenFile } from "@felix/client/tokens";
 import { usageError } from "./flags.ts";
 import type { FlagValues } from "./flags.ts";
 

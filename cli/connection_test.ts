@@ -1,7 +1,7 @@
 // How a command finds its broker, for each source of settings.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { connectionOptions } from "./connection.ts";
 import { FlagValues } from "./flags.ts";
 

@@ -1,8 +1,8 @@
 // `felix console`: serves the web console locally with the command's credentials. The tokens go
 // only to the browser that opens the printed link.
 
-import { InvalidArgumentError } from "../client/errors/classes.ts";
-import type { ConnectOptions } from "../client/config/options.ts";
+import { InvalidArgumentError } from "@felix/client";
+import type { ConnectOptions } from "@felix/client";
 import { adminOptions } from "./admin/access.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
@@ -15,7 +15,6 @@ async function tokenFrom(source: ConnectOptions["token"]): Promise<string> {
 
 async function serve(call: Call): Promise<void> {
   const { host, flags } = call;
-  if (host.serveConsole === undefined) usageError("this program has no console: use `felix`");
   const port = flags.count("port") ?? 0;
   if (port > 65_535) usageError("--port is at most 65535");
   const admin = await adminOptions(call, false);
@@ -29,7 +28,8 @@ async function serve(call: Call): Promise<void> {
   const { caCerts = [], caFile } = brokers?.tls ?? {};
   const brokerCa = caFile === undefined ? null : await call.textOf(String(caFile));
   const print = (link: string) => call.print({ link }, `${link}\n`);
-  const served = await host.serveConsole({
+  const { serveLocalConsole } = await import("@felix/console");
+  const served = await serveLocalConsole({
     controlPlanes: [admin.url].flat(),
     caCerts: [...admin.caCerts ?? [], ...caCerts, ...brokerCa === null ? [] : [brokerCa]],
     namespace: admin.namespace ?? brokers?.namespace ?? "default",

@@ -2,7 +2,7 @@
 // variables, and only the owner can read the file.
 
 import { resolve } from "node:path";
-import { NotFoundError } from "../client/errors/classes.ts";
+import { NotFoundError } from "@felix/client";
 import { YES } from "./arguments.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";

@@ -1,7 +1,7 @@
 // The contexts file round-trips, and invalid lines are never ignored.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { chosenContext, contextsPath, contextsText, readContexts } from "./contexts.ts";
 import { FlagValues } from "./flags.ts";
 

@@ -12,7 +12,7 @@ const INTRODUCTION = `<!-- deno-fmt-ignore-file -->
 
 # The command \`felix\`
 
-This page is generated from the table of commands in \`client/cli/\`.
+This page is generated from the table of commands in \`cli/\`.
 
 In this folder \`felix\` is \`deno task felix\`. From anywhere:
 

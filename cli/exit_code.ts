@@ -2,7 +2,7 @@
 // an error's code, never its message.
 
 import { TransportError } from "@felix/transport";
-import { FelixError } from "../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { OutputClosedError } from "./host.ts";
 
 /** The meaning of each exit code, for help and documentation. */

@@ -1,6 +1,6 @@
 // Flag definitions and parsed values. A flag's name has the same meaning in every command.
 
-import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 
 export interface Flag {
   /** Placeholder for the flag's value; `N` and `MS` denote integers. Absent for a boolean flag. */

@@ -1,8 +1,6 @@
 // The CLI's interface to its environment. Commands read and print through it, so tests need neither
 // files nor a terminal.
 
-import type { ServerRepairs } from "./cluster/server_repairs.ts";
-
 /** The environment, terminal and files available to a command. */
 export interface CommandHost {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -26,12 +24,6 @@ export interface CommandHost {
   onStop?(stop: () => void): () => void;
   /** Serves a page of metrics over HTTP; absent in a host that cannot listen. */
   readonly serveMetrics?: ServeMetrics | undefined;
-  /** Starts the web console; absent in a program that does not include it. */
-  readonly serveConsole?: ServeConsole | undefined;
-  /** Loads the repair code; absent in a program that does not include the control plane. */
-  readonly loadRepairs?: (() => Promise<ServerRepairs>) | undefined;
-  /** Text for standard error if a server's directory has files of another user than its own. */
-  readonly ownerWarning?: ((directory: string) => Promise<string>) | undefined;
 }
 
 /** Serves `page()` at `/metrics` until it is disposed. Port 0 chooses a free port. */
@@ -39,16 +31,6 @@ export type ServeMetrics = (
   address: { readonly host: string; readonly port: number },
   page: () => string,
 ) => Promise<AsyncDisposable & { readonly url: string }>;
-
-/** Starts the web console on loopback, using the command's cluster and tokens. */
-export type ServeConsole = (options: {
-  readonly controlPlanes: readonly string[];
-  readonly caCerts: readonly string[];
-  readonly namespace: string;
-  readonly token: (audience: "felix-broker" | "felix-controlplane") => Promise<string>;
-  readonly port: number;
-  readonly onLink: (link: string) => void;
-}) => Promise<{ link(): string; readonly finished: Promise<void> }>;
 
 /** The reader closed standard output, as `head` does. */
 export class OutputClosedError extends Error {

@@ -1,8 +1,7 @@
 // `felix shard show`: every broker's view of a shard, without the control plane. An unresponsive
 // broker is reported as a row; the command fails only if none responds.
 
-import type { FelixClient } from "../client/client_types.ts";
-import type { InspectedShard, InspectedSubscription } from "../client/inspect/inspect_types.ts";
+import type { FelixClient, InspectedShard, InspectedSubscription } from "@felix/client";
 import { readShard } from "./admin/shard_commands.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";

@@ -2,7 +2,7 @@
 // one line per item; JSON has the exact names.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import type { FelixClient } from "../client/client_types.ts";
+import type { FelixClient } from "@felix/client";
 import { Call } from "./call.ts";
 import { arity } from "./command.ts";
 import type { Command } from "./command.ts";

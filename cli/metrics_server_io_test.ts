@@ -1,7 +1,7 @@
 // The metrics page of a long-running command, over a real socket.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { serveMetrics } from "./metrics_server.ts";
 
 Deno.test("only /metrics is served, and a port that is taken is a usage error", async () => {

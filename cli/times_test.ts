@@ -1,7 +1,7 @@
 // The times of flags such as `--at` and `--since`.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { parseTime, parseTimeOrAge, readSince } from "./times.ts";
 
 Deno.test("a day that its month lacks is no time", () => {

@@ -2,9 +2,8 @@
 // to reports them. A standalone broker reports neither leaders nor brokers, and serves every shard
 // itself.
 
-import type { FelixClient } from "../client/client_types.ts";
-import { NotFoundError } from "../client/errors/classes.ts";
-import type { BrokerInfo, ShardOwner } from "../client/types.ts";
+import { NotFoundError } from "@felix/client";
+import type { BrokerInfo, FelixClient, ShardOwner } from "@felix/client";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { table } from "./output/text.ts";

@@ -7,6 +7,7 @@ import { join } from "@std/path";
 import { z } from "zod";
 import { memoryOfWorker } from "../memory/budgets.ts";
 import { heapVariables } from "../memory/heap_size.ts";
+import type { MachineFile } from "./cluster_file.ts";
 
 /**
  * The step between consecutive workers' ports. The gap leaves room for the machine's other ports,
@@ -29,7 +30,7 @@ const KAFKA_ADDRESSES = ["FELIX_KAFKA_LISTEN", "FELIX_KAFKA_ADVERTISE_ADDR"];
 
 const Port = z.number().int().min(1).max(65_535);
 
-const ClusterFile = z.object({
+const MACHINE_FILE: z.ZodType<MachineFile> = z.object({
   id: z.number().int(),
   clusterId: z.string().min(1),
   ports: z.object({
@@ -39,16 +40,17 @@ const ClusterFile = z.object({
     raft: Port,
     brokerMetrics: Port,
     controlPlaneMetrics: Port,
-    kafka: Port.optional(),
+    kafka: Port.exactOptional(),
   }),
-  peerTransport: z.enum(["quic", "tcp"]).optional(),
-  fsyncMode: z.enum(["on_commit", "shared"]).optional(),
+  peerTransport: z.enum(["quic", "tcp"]).exactOptional(),
+  fsyncMode: z.enum(["on_commit", "shared"]).exactOptional(),
   machines: z.array(
     z.object({
       id: z.number().int().min(1),
       host: z.string().min(1),
-      zone: z.string().min(1).optional(),
-      workers: z.union([z.literal("auto"), z.number().int().min(1).max(MAX_WORKERS)]).optional(),
+      zone: z.string().min(1).exactOptional(),
+      workers: z.union([z.literal("auto"), z.number().int().min(1).max(MAX_WORKERS)])
+        .exactOptional(),
     }),
   ),
 }).refine(({ id, machines }) => machines.some((machine) => machine.id === id), {
@@ -56,12 +58,9 @@ const ClusterFile = z.object({
   message: "is not among the machines",
 });
 
-/** `cluster.json` of a machine. */
-export type ClusterFile = z.infer<typeof ClusterFile>;
-
 /** The startup configuration of one machine. */
 export interface Machine {
-  readonly cluster: ClusterFile;
+  readonly cluster: MachineFile;
   readonly directory: string;
   readonly dataDirectory: string;
   /** The IP address at which other machines reach this one. */
@@ -84,13 +83,13 @@ type Variables = Record<string, string>;
 export const FOUNDING_FILE = "founding.json";
 
 /** Parses `cluster.json`; `text` is `null` if there is none. @throws {ConfigError} `bad_file` */
-export function parseClusterFile(directory: string, text: string | null): ClusterFile {
+export function parseClusterFile(directory: string, text: string | null): MachineFile {
   if (text === null) {
     const advice = "give one that `felix cluster init` or `add` wrote, such as prod/node-1";
     throw new ConfigError("bad_file", `${directory} is not a machine's directory: ${advice}`);
   }
   try {
-    return ClusterFile.parse(JSON.parse(text));
+    return MACHINE_FILE.parse(JSON.parse(text));
   } catch (cause) {
     const [issue] = cause instanceof z.ZodError ? cause.issues : [];
     const reason = issue ? `${issue.path.join(".")}: ${issue.message}` : (cause as Error).message;
@@ -102,12 +101,12 @@ export function parseClusterFile(directory: string, text: string | null): Cluste
   }
 }
 
-export function ownHost({ id, machines }: ClusterFile): string {
+export function ownHost({ id, machines }: MachineFile): string {
   return machines.find((machine) => machine.id === id)!.host;
 }
 
 /** The name of this machine, which is also the node id of its first worker. */
-export function machineName({ id }: ClusterFile): string {
+export function machineName({ id }: MachineFile): string {
   return `node-${id}`;
 }
 
@@ -122,7 +121,7 @@ export function kafkaPortOf(first: number, worker: number): number {
 }
 
 /** The URLs of the control planes, this machine's first. */
-export function controlPlanesOf(cluster: ClusterFile): string[] {
+export function controlPlanesOf(cluster: MachineFile): string[] {
   const hosts = new Set([ownHost(cluster), ...cluster.machines.map(({ host }) => host)]);
   return [...hosts].map((host) => `https://${at(host, cluster.ports.api)}`);
 }

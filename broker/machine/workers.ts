@@ -5,7 +5,8 @@ import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import { kafkaPortOf, machineName, portOf } from "./plan.ts";
-import type { ClusterFile, Machine } from "./plan.ts";
+import type { MachineFile } from "./cluster_file.ts";
+import type { Machine } from "./plan.ts";
 
 /** The limit for `--workers auto`, so that the ports to open are known in advance. */
 const MAX_AUTO_WORKERS = 4;
@@ -37,7 +38,7 @@ export function surplusWorkers({ workers, dataDirectory }: Machine): number[] {
 }
 
 /** The ports of additional workers. @throws {ConfigError} `conflict`: the machine cannot use one */
-export function portsOfWorkers({ ports }: ClusterFile, workers: readonly number[]): number[] {
+export function portsOfWorkers({ ports }: MachineFile, workers: readonly number[]): number[] {
   const added = workers.flatMap((worker) => [
     ...[ports.client, ports.peer, ports.brokerMetrics].map((first) => portOf(first, worker)),
     ...ports.kafka === undefined ? [] : [kafkaPortOf(ports.kafka, worker)],

@@ -2,10 +2,11 @@
 
 import { ConfigError } from "@felix/service";
 import { assertEquals, assertThrows } from "@std/assert";
-import { brokerVariables, type ClusterFile, type Machine } from "./plan.ts";
+import type { MachineFile } from "./cluster_file.ts";
+import { brokerVariables, type Machine } from "./plan.ts";
 import { countWorkers, portsOfWorkers } from "./workers.ts";
 
-const CLUSTER: ClusterFile = {
+const CLUSTER: MachineFile = {
   id: 2,
   clusterId: "c",
   machines: [{ id: 2, host: "h" }],

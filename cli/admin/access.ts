@@ -3,14 +3,16 @@
 // context. An implicitly found file is used only if it points to this machine, so an untrusted
 // directory cannot leak a token.
 
-import { adminOptionsOf } from "../../client/admin/admin_client.ts";
-import type { AdminOptions } from "../../client/admin/admin_client.ts";
-import type { BootstrapAccess } from "../../client/admin/bootstrap.ts";
-import { decodeFile } from "../../client/runtime/decode_file.ts";
-import { tokenFile } from "../../client/token/token_file.ts";
+import type { AdminOptions, BootstrapAccess } from "@felix/client/admin";
+import {
+  adminOptionsOf,
+  decodeFile,
+  isLocalUrl,
+  parseDevelopment,
+  present,
+} from "@felix/client/internal";
+import { tokenFile } from "@felix/client/tokens";
 import type { Call } from "../call.ts";
-import { isLocalUrl, parseDevelopment } from "../../client/token/development_file.ts";
-import { present } from "../../client/connect_from_environment.ts";
 import { tokenOf } from "../connection.ts";
 import { FlagValues, usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";

@@ -1,7 +1,7 @@
 // How admin commands locate the control plane, for each source of settings.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { InvalidArgumentError } from "../../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { Call } from "../call.ts";
 import { FlagValues } from "../flags.ts";
 import type { CommandHost } from "../host.ts";

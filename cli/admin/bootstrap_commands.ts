@@ -2,8 +2,8 @@
 // exists. They get cluster-wide permissions only with `--operators`.
 
 import { createHash } from "node:crypto";
-import { bootstrap } from "../../client/admin/bootstrap.ts";
-import type { Policy } from "../../client/admin/rbac.ts";
+import { bootstrap } from "@felix/client/admin";
+import type { Policy } from "@felix/client/admin";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";

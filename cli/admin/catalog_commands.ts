@@ -1,9 +1,8 @@
 // `felix stream`, and the `felix cache` commands that manage whole caches. `cache get` prints a
 // value, so a cache's settings are under `cache show`.
 
-import type { CacheInfo } from "../../client/admin/caches.ts";
-import type { StreamInfo } from "../../client/admin/streams.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
+import type { CacheInfo, StreamInfo } from "@felix/client/admin";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { visible } from "../output/visible_text.ts";

@@ -1,8 +1,8 @@
 // Templates for admin commands: list resources, show one, or perform an action. Text and JSON
 // output contain the same facts, under the API's field names.
 
-import { AdminClient } from "../../client/admin/admin_client.ts";
-import { snake } from "../../client/admin/http/names.ts";
+import { AdminClient } from "@felix/client/admin";
+import { snake } from "@felix/client/internal";
 import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";

@@ -1,13 +1,16 @@
 // `felix credential`: access without an identity provider. Rule: a secret is written to a private
 // file and never printed.
 
-import type { IssuedCredential } from "../../client/admin/credentials.ts";
-import { present } from "../../client/connect_from_environment.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import { claimsOf } from "../../client/token/token_life.ts";
-import { credentialsText, readCredentials } from "../../client/token/credentials.ts";
-import type { Credentials } from "../../client/token/credentials.ts";
-import { parseDevelopment } from "../../client/token/development_file.ts";
+import { FelixError } from "@felix/client";
+import type { Credentials } from "@felix/client";
+import type { IssuedCredential } from "@felix/client/admin";
+import {
+  claimsOf,
+  credentialsText,
+  parseDevelopment,
+  present,
+  readCredentials,
+} from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";

@@ -1,7 +1,7 @@
 // `felix feature`: fleet-wide features. Enabling one is irreversible.
 
-import { AdminError } from "../../client/admin/http/admin_error.ts";
-import type { Features } from "../../client/admin/features.ts";
+import { AdminError } from "@felix/client/admin";
+import type { Features } from "@felix/client/admin";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { listing, showing } from "./command_forms.ts";

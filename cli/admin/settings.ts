@@ -1,8 +1,7 @@
 // Flags for stream and cache settings. An omitted flag leaves the control plane's default, or the
 // current value.
 
-import type { CacheSpec } from "../../client/admin/caches.ts";
-import type { StreamPatch, StreamSpec } from "../../client/admin/streams.ts";
+import type { CacheSpec, StreamPatch, StreamSpec } from "@felix/client/admin";
 import { usageError } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";
 

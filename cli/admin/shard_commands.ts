@@ -1,10 +1,14 @@
 // `felix shard` and `felix placement`: shard assignments and moves. A shard is written as
 // `TENANT/NAMESPACE/NAME/NUMBER`; the tenant and namespace are optional.
 
-import type { AdminClient } from "../../client/admin/admin_client.ts";
-import type { ShardCopies } from "../../client/admin/placement.ts";
-import type { ShardKey, ShardRef, ShardReplicaInfo } from "../../client/admin/shards.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
+import type {
+  AdminClient,
+  ShardCopies,
+  ShardKey,
+  ShardRef,
+  ShardReplicaInfo,
+} from "@felix/client/admin";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";

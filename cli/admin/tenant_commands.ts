@@ -1,6 +1,6 @@
 // `felix tenant` and `felix namespace`.
 
-import { AdminError } from "../../client/admin/http/admin_error.ts";
+import { AdminError } from "@felix/client/admin";
 import type { FlagTable } from "../flags.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";

@@ -1,9 +1,9 @@
 // `felix token` and `felix dev-token`: getting a token. Rule: a token is read from a file or the
 // input, never from the command line, where other users see it; `--save` keeps it off the screen.
 
-import { decodeFile } from "../../client/runtime/decode_file.ts";
-import { devToken } from "../../client/admin/bootstrap.ts";
-import type { Audience, TokenPair } from "../../client/admin/tokens.ts";
+import { devToken } from "@felix/client/admin";
+import type { Audience, TokenPair } from "@felix/client/admin";
+import { decodeFile } from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";

@@ -1,6 +1,6 @@
 // `felix key` and `felix issuer`: a tenant's signing keys and trusted identity providers.
 
-import type { IdpIssuer } from "../../client/admin/trust.ts";
+import type { IdpIssuer } from "@felix/client/admin";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import type { FlagTable, FlagValues } from "../flags.ts";

@@ -3,8 +3,7 @@
 // one; a checkpoint names only fsynced bytes.
 
 import type { BackupLog, BackupOpenedMessage } from "@felix/wire";
-import { ProtocolError } from "../../client/errors/classes.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError, ProtocolError } from "@felix/client";
 import type { BrokerClocks, Moment } from "./broker_clocks.ts";
 import type { BackupFolder } from "./folder.ts";
 import { resourcesOf, shardId } from "./manifest.ts";

@@ -3,7 +3,7 @@
 
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { usageError } from "../flags.ts";
 import { contentOf, damaged, PIECE_NAME, seal, unseal } from "./manifest.ts";
 import type { Manifest, Piece } from "./manifest.ts";

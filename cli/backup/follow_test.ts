@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertLess, assertMatch, assertRejects } from "@std/assert";
 import { Random } from "../../tests/simulation/random.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { SCOPE } from "./testing/model_cluster.ts";
 import type { ModelLog } from "./testing/model_cluster.ts";
 import { Scene } from "./testing/scene.ts";

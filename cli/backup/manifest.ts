@@ -3,7 +3,7 @@
 
 import { crc32 } from "node:zlib";
 import type { BackupLogName } from "@felix/wire";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 
 const FORMAT = 1;
 /** Valid data file names. They contain no path, so a manifest cannot point outside its folder. */

@@ -2,7 +2,7 @@
 // each shard whole, so the backup has what was acknowledged before it, whatever the clocks say; a
 // shard that may end at another moment than the rest is named.
 
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { BrokerClocks } from "./broker_clocks.ts";
 import type { Moment } from "./broker_clocks.ts";
 import type { Copier, Copy, Shards } from "./copier.ts";

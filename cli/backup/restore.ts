@@ -4,7 +4,7 @@
 
 import { Buffer } from "node:buffer";
 import { MUTEX_SUFFIX } from "@felix/wire/internal";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import type { BackupFolder } from "./folder.ts";
 import { kindOf, labelOf, nameOf, resourcesOf, shardId, storedShards } from "./manifest.ts";
 import type { Entry, Manifest, Metadata, Resource, SavedLog } from "./manifest.ts";

@@ -1,7 +1,7 @@
 // Says what a restore lacks, and what to do about it (spec/backup.md §4). Rule: everything that is
 // not as it was when the backup began is named.
 
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { usageError } from "../flags.ts";
 import type { BackupFolder } from "./folder.ts";
 import { kindOf, labelOf, outdatedShards, piecesIn, resourcesOf, shardId } from "./manifest.ts";

@@ -3,12 +3,9 @@
 
 import { decodeMessage, FLAG_LOG_BYTES, writeFrameHeader } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { errorFromRefusal } from "../../client/errors/broker_failure.ts";
-import { ConnectionError, ProtocolError, UnsupportedError } from "../../client/errors/classes.ts";
-import type { Broker } from "../../client/connection/broker.ts";
-import type { Channel } from "../../client/connection/channel.ts";
-import { refusalOf } from "../../client/connection/refusal.ts";
-import { monotonicMs } from "../../client/runtime/runtime.ts";
+import { ConnectionError, ProtocolError, UnsupportedError } from "@felix/client";
+import { errorFromRefusal, monotonicMs, refusalOf } from "@felix/client/internal";
+import type { Broker, Channel } from "@felix/client/internal";
 
 const SILENCE_MS = 60_000;
 

@@ -3,7 +3,7 @@
 
 import { assertEquals, assertGreater, assertRejects } from "@std/assert";
 import { TransferStream } from "./transfer_stream.ts";
-import { Client } from "../../client/client.ts";
+import { Client } from "@felix/client/internal";
 import { connectTo } from "../../tests/support/dev_client.ts";
 import { Path } from "../../tests/support/memory_broker.ts";
 import { testInMemory } from "../../tests/support/permissions.ts";

@@ -3,9 +3,9 @@
 // recovery does not update these files.
 
 import { dirname, join } from "node:path";
-import type { AdminClient } from "../../client/admin/admin_client.ts";
-import { AdminError } from "../../client/admin/http/admin_error.ts";
-import { readCredentials } from "../../client/token/credentials.ts";
+import { AdminError } from "@felix/client/admin";
+import type { AdminClient } from "@felix/client/admin";
+import { readCredentials } from "@felix/client/internal";
 import { credentialsFile } from "../admin/access.ts";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";

@@ -1,11 +1,12 @@
 // `felix cluster`: prepares the machines that `felix server` runs on (spec/operations.md §16).
 // Rule: the keys of an existing cluster are never overwritten by accident.
 
+import type { Ports } from "@felix/broker/launch";
 import { createHash, randomBytes } from "node:crypto";
 import { isIP } from "node:net";
 import { join, sep } from "node:path";
-import type { AdminClient } from "../../client/admin/admin_client.ts";
-import { AdminError } from "../../client/admin/http/admin_error.ts";
+import { AdminError } from "@felix/client/admin";
+import type { AdminClient } from "@felix/client/admin";
 import { adminClient } from "../admin/command_forms.ts";
 import { brokerPermissions } from "../admin/credential_commands.ts";
 import { YES } from "../arguments.ts";
@@ -24,7 +25,7 @@ import {
   writeAdmin,
   writeMachine,
 } from "./directories.ts";
-import type { Cluster, Machine, Ports } from "./directories.ts";
+import type { Cluster, Machine } from "./directories.ts";
 import { removeMachine } from "./remove.ts";
 import { renewCertificates } from "./renew.ts";
 import { createAdministrator, recoverMachine } from "./repair.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { done, fails, felixIn } from "../../tests/support/felix_command.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
-import type { ShardCopies } from "../../client/admin/placement.ts";
+import type { ShardCopies } from "@felix/client/admin";
 import { verdictOf } from "./status_verdict.ts";
 
 Deno.test("init gives no machine an administrator secret, and overwrites nothing", async () => {

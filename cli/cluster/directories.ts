@@ -1,47 +1,16 @@
 // The directories that `felix cluster init` and `add` write (spec/operations.md §16): one for each
 // machine, and `admin`. Rule: the CA's key is in `admin` alone.
 
+import type { ClusterFile, ClusterMachine as Machine } from "@felix/broker/launch";
 import { join } from "node:path";
-import { formatAddress } from "../../client/internal/address.ts";
-import { credentialsText } from "../../client/token/credentials.ts";
-import type { Credentials } from "../../client/token/credentials.ts";
+import type { Credentials } from "@felix/client";
+import { credentialsText, formatAddress } from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import { CONTEXT_CREDENTIALS } from "../contexts.ts";
 import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 
-export interface Ports {
-  readonly client: number;
-  readonly peer: number;
-  readonly api: number;
-  readonly raft: number;
-  readonly brokerMetrics: number;
-  readonly controlPlaneMetrics: number;
-  /** Port of the first worker's Kafka listener; absent if Kafka is disabled. */
-  readonly kafka?: number;
-}
-
-/** A machine; its broker and its directory are called `node-ID`. */
-export interface Machine {
-  readonly id: number;
-  readonly host: string;
-  /** The machine's failure domain; replicas are spread over zones. */
-  readonly zone?: string;
-  /** Number of broker processes on the machine; one if absent. */
-  readonly workers?: number | "auto";
-}
-
-/** `cluster.json`; in a machine's directory it also has that machine's `id`. */
-export interface ClusterFile {
-  readonly clusterId: string;
-  readonly tenant: string;
-  readonly ports: Ports;
-  /** The transport between brokers; absent: the default of the broker. */
-  readonly peerTransport?: "quic" | "tcp";
-  /** The brokers' `FELIX_DURABLE_FSYNC_MODE`; absent: their default. */
-  readonly fsyncMode?: "on_commit" | "shared";
-  readonly machines: readonly Machine[];
-}
+export type { ClusterFile, Machine };
 
 /** A cluster with the secrets that are needed to generate a machine's directory. */
 export interface Cluster extends ClusterFile {
@@ -124,7 +93,8 @@ export async function writeClusterFile(
 
 /** Warns if what was written to a machine's directory belongs to another user than the server. */
 export async function warnOfOwner({ host }: Call, directory: string): Promise<void> {
-  if (host.ownerWarning !== undefined) host.err(await host.ownerWarning(directory));
+  const { ownerWarning } = await import("@felix/storage/inspect");
+  host.err(ownerWarning(directory));
 }
 
 /** Writes a new certificate for a machine, and the CAs that it trusts. */

@@ -1,10 +1,9 @@
 // `felix cluster remove` (spec/operations.md §16.1). All preconditions are checked before the first
 // change, and every step can be repeated.
 
-import type { AdminClient } from "../../client/admin/admin_client.ts";
-import { AdminError } from "../../client/admin/http/admin_error.ts";
-import type { Eviction } from "../../client/admin/members.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
+import { AdminError } from "@felix/client/admin";
+import type { AdminClient, Eviction } from "@felix/client/admin";
 import { adminClient } from "../admin/command_forms.ts";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";

@@ -3,8 +3,8 @@
 // runs only after the machines serve the files of the previous step.
 
 import { dirname, join } from "node:path";
-import { credentialsText, readCredentials } from "../../client/token/credentials.ts";
-import type { Credentials } from "../../client/token/credentials.ts";
+import type { Credentials } from "@felix/client";
+import { credentialsText, readCredentials } from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import { openAdminDirectory } from "./admin_directory.ts";

@@ -1,11 +1,11 @@
 // `felix cluster recover` and `create-admin`, which work from a machine's directory without a token
 // (spec/operations.md §16.2, §16.3). Rule: a recovery changes nothing without `--yes`.
 
+import type * as Repairs from "@felix/controlplane/recovery";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { formatAddress } from "../../client/internal/address.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import { credentialsText } from "../../client/token/credentials.ts";
+import { FelixError } from "@felix/client";
+import { credentialsText, formatAddress } from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import { table } from "../output/text.ts";
@@ -16,9 +16,8 @@ import {
   warnOfOwner,
   writeClusterFile,
 } from "./directories.ts";
-import type { Recovery, ServerRepairs } from "./server_repairs.ts";
 
-const OUTCOMES: Readonly<Record<Recovery["shards"][number]["state"], string>> = {
+const OUTCOMES: Readonly<Record<Repairs.Recovery["shards"][number]["state"], string>> = {
   leader: "continues from its last known leader",
   follower: "continues from a follower, which may lack the newest records",
   partial: "continues from an incomplete replica",
@@ -30,12 +29,10 @@ const OUTCOMES: Readonly<Record<Recovery["shards"][number]["state"], string>> = 
  * codes, or as usage errors.
  */
 async function repairing<Result>(
-  { host }: Call,
   operation: string,
-  repair: (repairs: ServerRepairs) => Promise<Result>,
+  repair: (repairs: typeof Repairs) => Promise<Result>,
 ): Promise<Result> {
-  const repairs = await host.loadRepairs?.() ??
-    usageError(`this program has no server code: run felix ${operation} from a full installation`);
+  const repairs = await import("@felix/controlplane/recovery");
   try {
     return await repair(repairs);
   } catch (cause) {
@@ -57,7 +54,7 @@ export async function recoverMachine(call: Call): Promise<void> {
   const isConfirmed = flags.has("yes");
   const commit = (clusterId: string): Promise<void> =>
     writeClusterFile(call, directory, { ...cluster, clusterId, machines }, machine.id);
-  const recovery = await repairing(call, "cluster recover", (repairs) =>
+  const recovery = await repairing("cluster recover", (repairs) =>
     repairs.recoverDirectory({
       dataDirectory: data ?? join(directory, "data"),
       clusterId: cluster.clusterId,
@@ -88,7 +85,7 @@ export async function recoverMachine(call: Call): Promise<void> {
   );
 }
 
-function lossesText({ removedBrokers, shards, lastWriteMs }: Recovery): string {
+function lossesText({ removedBrokers, shards, lastWriteMs }: Repairs.Recovery): string {
   const rows = shards.map(({ shard, kind, state, knownOffset }) => [
     shard,
     kind,
@@ -117,7 +114,7 @@ export async function createAdministrator(call: Call): Promise<void> {
   const addresses = machines.map(({ host }) => formatAddress(host, ports.raft));
   const secret = `felix_${randomBytes(32).toString("hex")}`;
   const request = { clusterId, token, tls, addresses, tenant, name, secret };
-  await repairing(call, "cluster create-admin", (repairs) => repairs.createAdministrator(request));
+  await repairing("cluster create-admin", (repairs) => repairs.createAdministrator(request));
   const credentials = credentialsOf({ ...cluster, ca: { cert: tls.ca } }, name, secret);
   await call.host.writePrivateFile(file, credentialsText(credentials));
   call.printLine({ name, file }, `wrote ${file}; keep it secret, and use it with --credentials`);

@@ -2,9 +2,8 @@
 // can start only while a machine in its file is running, and only a rotation writes the file again.
 
 import { dirname, join } from "node:path";
-import type { AdminClient } from "../../client/admin/admin_client.ts";
-import type { CredentialInfo } from "../../client/admin/credentials.ts";
-import { readCredentials } from "../../client/token/credentials.ts";
+import type { AdminClient, CredentialInfo } from "@felix/client/admin";
+import { readCredentials } from "@felix/client/internal";
 import { setting } from "../admin/access.ts";
 import type { Call } from "../call.ts";
 import { visible } from "../output/visible_text.ts";

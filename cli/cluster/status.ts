@@ -1,18 +1,10 @@
 // `felix cluster status`: the state of members, brokers and shards, with suggested commands. It
 // still reports when the control plane has no quorum or is unreachable.
 
-import { AdminClient } from "../../client/admin/admin_client.ts";
-import type { AdminOptions } from "../../client/admin/admin_client.ts";
-import type { Finding } from "../../client/admin/findings.ts";
-import { AdminError } from "../../client/admin/http/admin_error.ts";
-import type { Balance } from "../../client/admin/placement.ts";
-import {
-  ConnectionError,
-  InvalidArgumentError,
-  TimeoutError,
-} from "../../client/errors/classes.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import { formatAddress } from "../../client/internal/address.ts";
+import { ConnectionError, FelixError, InvalidArgumentError, TimeoutError } from "@felix/client";
+import { AdminClient, AdminError } from "@felix/client/admin";
+import type { AdminOptions, Balance, Finding } from "@felix/client/admin";
+import { formatAddress } from "@felix/client/internal";
 import { adminOptions } from "../admin/access.ts";
 import { forScripts } from "../admin/command_forms.ts";
 import type { Call } from "../call.ts";

@@ -2,8 +2,7 @@
 // plane's findings unchanged, adds its own observations, and prints "All is well" only if the
 // control plane has checked that any one machine may be stopped.
 
-import type { Finding } from "../../client/admin/findings.ts";
-import type { Balance, ShardCopies } from "../../client/admin/placement.ts";
+import type { Balance, Finding, ShardCopies } from "@felix/client/admin";
 import { machineOf } from "./directories.ts";
 
 export interface MachineState {

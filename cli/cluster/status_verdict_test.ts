@@ -1,8 +1,7 @@
 // When `felix cluster status` promises that a machine may be stopped, and when it fails.
 
 import { assertEquals } from "@std/assert";
-import type { Finding } from "../../client/admin/findings.ts";
-import type { ShardCopies } from "../../client/admin/placement.ts";
+import type { Finding, ShardCopies } from "@felix/client/admin";
 import { countsOf, type MachineState, type Verdict, verdictOf } from "./status_verdict.ts";
 
 function judged(findings: readonly Partial<Finding>[] | null, third = "follower"): Verdict {

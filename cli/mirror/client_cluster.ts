@@ -1,19 +1,10 @@
 // A real cluster as a stream mirror sees it, through a client. Records pass through as the broker
 // stores them: their payloads are not copied, and their reserved headers are not hidden.
 
-import type { FelixClient } from "../../client/client_types.ts";
-import { AuthError, ProtocolError, UnsupportedError } from "../../client/errors/classes.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import type { StreamGroupShard } from "../../client/groups/group_types.ts";
-import { fromUtf8 } from "../../client/internal/bytes.ts";
-import { publishIf } from "../../client/publish/publish_if.ts";
-import {
-  type FelixStream,
-  SHARD_ACCESS,
-  type StreamHandle,
-} from "../../client/stream/stream_handle.ts";
-import { askPage, type PageOptions } from "../../client/stream/stream_page.ts";
-import { nearestOffset } from "../../client/stream/time_offsets.ts";
+import { AuthError, FelixError, ProtocolError, UnsupportedError } from "@felix/client";
+import type { FelixClient, PageOptions, StreamGroupShard, StreamHandle } from "@felix/client";
+import { askPage, fromUtf8, nearestOffset, publishIf, SHARD_ACCESS } from "@felix/client/internal";
+import type { FelixStream } from "@felix/client/internal";
 import { hasCode } from "./cluster.ts";
 import type {
   Caveat,

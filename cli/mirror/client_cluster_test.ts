@@ -1,8 +1,14 @@
-// How a relay learns that its source is replicated without a quorum (spec/mirror.md §2).
+// How a relay learns that its source is replicated without a quorum (spec/mirror.md §2), and
+// which groups it has.
 
-import { assertEquals } from "@std/assert";
-import type { FelixClient } from "../../client/client_types.ts";
-import { AuthError } from "../../client/errors/classes.ts";
+import { assertEquals, assertRejects } from "@std/assert";
+import { AuthError } from "@felix/client";
+import type { FelixClient } from "@felix/client";
+import { GROUP_LIST } from "@felix/wire";
+import { connectTo } from "../../client/testing/fixture.ts";
+import { on } from "../../client/testing/scripts.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 import { clusterOf } from "./client_cluster.ts";
 
 /** The caveats of a stream. Without `followers`, the credential may not inspect brokers. */
@@ -31,4 +37,13 @@ Deno.test("only a source that may have replicas without a quorum gets a warning"
   assertEquals(await caveatsOf("leader", 3, 0), []);
   assertEquals(await caveatsOf("leader", 3, 2), ["leader_consistency"]);
   assertEquals(await caveatsOf("leader", 3), ["maybe_leader_consistency"]);
+});
+
+test("a mirror does not take the groups of a shard without a leader for none", async () => {
+  await using broker = await ScriptedBroker.start(on("extension", (stream, { request_id }) => {
+    const body = { groups: [], shards: [] };
+    stream.send({ type: "extension", name: GROUP_LIST, request_id: request_id!, body });
+  }));
+  await using client = await connectTo(broker);
+  await assertRejects(() => clusterOf(client).stream("orders").groups(), Error, "only 0 of the 1");
 });

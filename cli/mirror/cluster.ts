@@ -3,9 +3,8 @@
 // errors; `client_cluster.ts` is the implementation for a real cluster.
 
 import type { StreamRecord } from "@felix/wire";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import type { GroupPosition } from "../../client/groups/group_types.ts";
-import type { StreamRouting } from "../../client/types.ts";
+import { FelixError } from "@felix/client";
+import type { GroupPosition, StreamRouting } from "@felix/client";
 
 /** The next offset to read or write, and the log that it belongs to; `""` accepts any log. */
 export interface Place {

@@ -10,7 +10,7 @@ import {
 } from "@felix/wire";
 import type { RecordBlock, RecordHeader } from "@felix/wire";
 import { KAFKA_STAMP, writeRecordBlock } from "@felix/wire/internal";
-import { fromUtf8 } from "../../client/internal/bytes.ts";
+import { fromUtf8 } from "@felix/client/internal";
 import type { Batch, Page } from "./cluster.ts";
 import { ORIGIN_HEADER, type Original, originIn, originText } from "./origin.ts";
 import type { Definition } from "./state.ts";

@@ -2,8 +2,8 @@
 // It needs only the target's cluster. Rule 9: only a promotion moves a group, and only one that
 // has no position in the target, so a repeated promotion does no harm.
 
-import { InvalidArgumentError } from "../../client/errors/classes.ts";
-import type { FelixError } from "../../client/errors/felix_error.ts";
+import { InvalidArgumentError } from "@felix/client";
+import type { FelixError } from "@felix/client";
 import { hasCode, type MirrorCluster, type MirrorStream, type Offsets } from "./cluster.ts";
 import { translate } from "./search.ts";
 import { type Definition, type MirrorState, requireState, updateState } from "./state.ts";

@@ -4,8 +4,8 @@
 import { encodeRecordBlock } from "@felix/wire";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { VirtualClock } from "../../tests/support/virtual_clock.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import { toBytes } from "../../client/internal/bytes.ts";
+import { FelixError } from "@felix/client";
+import { toBytes } from "@felix/client/internal";
 import { SYSTEM_CLOCK } from "./cluster.ts";
 import type { Clock, MirrorCluster, SavedValues, ShardLog } from "./cluster.ts";
 import { promote } from "./promotion.ts";

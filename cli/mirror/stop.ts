@@ -1,7 +1,7 @@
 // Why a shard of a stream mirror stops, and what the operator can do (spec/mirror.md §4). Rule 5: a
 // shard stops instead of guessing, and leaves the target as it is.
 
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 
 /** Why a shard has stopped: a stable reason, and a message that says what to do. */
 export interface Stop {

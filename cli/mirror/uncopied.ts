@@ -1,7 +1,7 @@
 // Compares a promoted mirror with its source (spec/mirror.md §5). Nothing is copied after a
 // promotion, so a single run must not report a complete copy if the source has continued.
 
-import { FelixError } from "../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { hasCode, isRecreated, type MirrorStream, type Place, type ShardLog } from "./cluster.ts";
 import { copiesOf } from "./copies.ts";
 import { originOf } from "./origin.ts";

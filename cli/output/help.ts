@@ -7,9 +7,7 @@ import type { FlagTable } from "../flags.ts";
 import { under } from "../command_line.ts";
 import { TOPICS } from "../commands.ts";
 import { EXIT_CODES } from "../exit_code.ts";
-
-/** Commands implemented by other packages, with their help text. */
-export type OtherCommands = Readonly<Record<string, string>>;
+import { SERVERS } from "../programs.ts";
 
 /** A help entry: a name and its description. */
 type Line = readonly [string, string];
@@ -17,6 +15,13 @@ type Line = readonly [string, string];
 /** Maximum width of a help line. */
 const COLUMNS = 100;
 const TOUR = ["pub events hello", "sub events --from earliest", "group list events"];
+
+/** The commands that parse their own arguments, and have their own help. */
+const OTHERS: readonly Line[] = [
+  ...Object.entries(SERVERS).map(([name, { summary }]): Line => [name, summary]),
+  ["log", "dump, verify or repair a local log, without a broker"],
+  ["raft", "inspect and manage a Raft group"],
+];
 
 const CONNECTING = `
 In the directory where \`deno task dev\` runs (or \`deno task controlplane\`, for cluster commands),
@@ -29,7 +34,6 @@ A credentials file has them all: --credentials FILE, or --context DIR for DIR/cr
 export function helpText(
   commands: readonly Command[],
   topic: readonly string[],
-  others: OtherCommands,
 ): string {
   const about = under(commands, topic);
   const [first] = about;
@@ -43,7 +47,7 @@ export function helpText(
       `...\n\n${TOPICS[name]}\n\ncommands\n${lines(usage)}\nexamples\n${lines(examples)}\nfelix ` +
       `${name} COMMAND --help describes a command\n`;
   }
-  const shown = [...overview(commands), ...Object.entries(others)];
+  const shown = [...overview(commands), ...OTHERS];
   return "usage: felix COMMAND " +
     `...\n\ncommands\n${lines(shown)}\nexamples\n${
       lines(TOUR.map((example): Line => [`felix ${example}`, ""]))

@@ -1,7 +1,7 @@
 // Text and JSON output, and splitting input into records.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { InvalidArgumentError } from "../../client/errors/classes.ts";
+import { InvalidArgumentError } from "@felix/client";
 import { asText, lineBatches, repeated, whole } from "../streams/input.ts";
 import { bytesMember, duration, jsonLine, printable, table } from "./text.ts";
 

@@ -2,7 +2,7 @@
 // outlives the command that made it: a record that `poll` prints is settled by a later command, or
 // redelivered when its claim expires.
 
-import type { ClaimControl } from "../../client/groups/claim_types.ts";
+import type { ClaimControl } from "@felix/client";
 import { readClaim, SHARD, shardsOf, YES } from "../arguments.ts";
 import type { ClaimReference } from "../arguments.ts";
 import type { Call } from "../call.ts";

@@ -1,8 +1,8 @@
 // `felix group update`: changes the order and the subject filters of a consumer group.
 
-import type { FelixGroup } from "../../client/groups/group_handle.ts";
-import { settingsIn } from "../../client/groups/group_settings.ts";
-import type { StreamGroupOptions } from "../../client/groups/group_types.ts";
+import type { StreamGroupOptions } from "@felix/client";
+import { settingsIn } from "@felix/client/internal";
+import type { FelixGroup } from "@felix/client/internal";
 import { SUBJECTS } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";

@@ -1,14 +1,19 @@
 // `felix job`: add, inspect, cancel, retry and promote jobs, and send them values. Data and results
 // are printed as stored, so the commands also work on queues with another codec than JSON.
 
-import { fromJson, fromUtf8 } from "../../client/internal/bytes.ts";
-import type { FelixClient } from "../../client/client_types.ts";
-import { NotFoundError } from "../../client/errors/classes.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import { JOB_STATES } from "../../client/jobs/queue_handle.ts";
-import type { JobCall, JobFields, JobInfo, JobState } from "../../client/jobs/queue_types.ts";
-import type { JobOptions, QueueHandle, StepFailure } from "../../client/jobs/queue_types.ts";
-import type { CallOptions } from "../../client/types.ts";
+import { FelixError, NotFoundError } from "@felix/client";
+import type {
+  CallOptions,
+  FelixClient,
+  JobCall,
+  JobFields,
+  JobInfo,
+  JobOptions,
+  JobState,
+  QueueHandle,
+  StepFailure,
+} from "@felix/client";
+import { fromJson, fromUtf8, JOB_STATES } from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";

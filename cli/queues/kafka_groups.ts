@@ -1,8 +1,7 @@
 // `felix kafka group list` and `show`: the consumer groups of Kafka clients, and their lag.
 
-import { NotFoundError } from "../../client/errors/classes.ts";
-import type { FelixClient } from "../../client/client_types.ts";
-import type { KafkaGroup } from "../../client/groups/group_types.ts";
+import { NotFoundError } from "@felix/client";
+import type { FelixClient, KafkaGroup } from "@felix/client";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { table } from "../output/text.ts";

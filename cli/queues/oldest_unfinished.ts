@@ -1,10 +1,8 @@
 // Finds when a group's oldest unfinished record was appended, for `felix group show --age`.
 // Rule: it reads one record of each shard that has a lag, so it runs only on request.
 
-import { CursorError } from "../../client/errors/classes.ts";
-import { FelixError } from "../../client/errors/felix_error.ts";
-import type { GroupDescription, GroupShard } from "../../client/groups/group_types.ts";
-import type { StreamHandle } from "../../client/stream/stream_handle.ts";
+import { CursorError, FelixError } from "@felix/client";
+import type { GroupDescription, GroupShard, StreamHandle } from "@felix/client";
 
 /** Bounds memory, because a record can have megabytes. */
 const PARALLEL_READS = 8;

@@ -4,11 +4,9 @@
 import { JOB_LIMITS } from "@felix/wire";
 import { createHash, createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fromJson, fromUtf8 } from "../../client/internal/bytes.ts";
-import { FALLBACK_BACKOFF } from "../../client/jobs/job_worker.ts";
-import type { Job } from "../../client/jobs/queue_types.ts";
-import type { RunningJob } from "../../client/jobs/running_job.ts";
-import type { GroupWorker, Verdict } from "../../client/groups/worker/worker_types.ts";
+import type { GroupWorker, Job, Verdict } from "@felix/client";
+import { FALLBACK_BACKOFF, fromJson, fromUtf8 } from "@felix/client/internal";
+import type { RunningJob } from "@felix/client/internal";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";

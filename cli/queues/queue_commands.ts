@@ -1,7 +1,7 @@
 // `felix queue` and `felix schedule`: the counts, limits and recurring jobs of a job queue.
 
-import { NotFoundError } from "../../client/errors/classes.ts";
-import type { QueueSettings, ScheduleRule } from "../../client/jobs/queue_types.ts";
+import { NotFoundError } from "@felix/client";
+import type { QueueSettings, ScheduleRule } from "@felix/client";
 import { doing, showing } from "../admin/command_forms.ts";
 import { CONSISTENCY, SPREAD, spreadOf } from "../admin/settings.ts";
 import { YES } from "../arguments.ts";

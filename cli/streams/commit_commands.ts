@@ -1,7 +1,7 @@
 // `felix stream commit` writes an event together with changes to keyed state; `felix stream state`
 // reads that state.
 
-import { NotFoundError } from "../../client/errors/classes.ts";
+import { NotFoundError } from "@felix/client";
 import { EXPECT, KEY_OR_SHARD, pairsOf, shardChoiceOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";

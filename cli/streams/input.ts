@@ -1,7 +1,7 @@
 // Splits chunked input into records: one per line, or one in total. Batches are bounded, so no
 // input produces a frame that a broker rejects.
 
-import { encodingOf } from "../../client/runtime/decode_file.ts";
+import { encodingOf } from "@felix/client/internal";
 import { usageError } from "../flags.ts";
 import { joinBytes } from "../output/text.ts";
 

@@ -1,8 +1,8 @@
 // Records as lines of JSON: what an export adds for Kafka records, and what an import refuses.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../../client/errors/classes.ts";
-import type { StoredRecord } from "../../client/stream/stream_page.ts";
+import { InvalidArgumentError } from "@felix/client";
+import type { StoredRecord } from "@felix/client";
 import { jsonLine } from "../output/text.ts";
 import { parseRecord, storedMembers } from "./record_json.ts";
 

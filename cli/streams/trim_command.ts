@@ -1,7 +1,7 @@
 // `felix stream trim`. A trim request must state the shard's next offset; without `--expect`, the
 // command takes that offset from the broker's mismatch error and retries.
 
-import { OffsetMismatchError } from "../../client/errors/classes.ts";
+import { OffsetMismatchError } from "@felix/client";
 import { EXPECT, SHARD, YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";

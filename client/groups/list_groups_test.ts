@@ -4,7 +4,6 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_HI_ACK_DURABILITY, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { FEATURE_EXTENDED, GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
-import { clusterOf } from "../../cli/mirror/client_cluster.ts";
 import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
@@ -164,12 +163,6 @@ test("with allShards, a timeout says that a shard is not served", async () => {
   await using client = await connectTo(broker);
   const list = () => client.stream("orders").groups({ allShards: true, timeoutMs: 1000 });
   await assertRejects(list, Error, "only 0 of the 1 shards");
-});
-
-test("a mirror does not take the groups of a shard without a leader for none", async () => {
-  await using broker = await ScriptedBroker.start(servedFrom(Infinity));
-  await using client = await connectTo(broker);
-  await assertRejects(() => clusterOf(client).stream("orders").groups(), Error, "only 0 of the 1");
 });
 
 test("listing groups fails as unsupported on an older broker", async () => {

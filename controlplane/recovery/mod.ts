@@ -1,4 +1,4 @@
 // The entry point for repairs that need a server's directory instead of a token.
 
 export { createAdministrator } from "./create_administrator.ts";
-export { recoverDirectory } from "./recover_directory.ts";
+export { recoverDirectory, type Recovery } from "./recover_directory.ts";

@@ -20,7 +20,6 @@ interface Programs {
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-const SERVERS = ["server", "broker", "controlplane", "dev"];
 const { memoryVariable } = await import(new URL("memory_limit.js", import.meta.url).href);
 
 /** Finds the Deno that npm installed beside this package, else the one on the PATH. */
@@ -64,8 +63,8 @@ function start(args: readonly string[]): ChildProcess {
   const { deno, programs } = JSON.parse(
     readFileSync(join(HERE, "programs.json"), "utf8"),
   ) as Programs;
-  const isProgram = Object.hasOwn(programs, name);
-  const before = programs[isProgram ? name : "felix"]!;
+  const isServer = name !== "felix" && Object.hasOwn(programs, name);
+  const before = programs[isServer ? name : "felix"]!;
   const executable = findDeno();
   const env: NodeJS.ProcessEnv = {
     ...process.env,
@@ -76,12 +75,12 @@ function start(args: readonly string[]): ChildProcess {
   delete env["INIT_CWD"];
   // Give a server a stdin pipe, and make it stop when the pipe closes. It then releases its ports
   // even if this launcher is killed. Other commands may need stdin, so they watch their parent.
-  const hasPipe = SERVERS.includes(name) && env["FELIX_STOP_WITH_STDIN"] === undefined;
+  const hasPipe = isServer && env["FELIX_STOP_WITH_STDIN"] === undefined;
   if (hasPipe) env["FELIX_STOP_WITH_STDIN"] = "true";
   const child = spawn(executable, [
     ...before.slice(0, -1),
     join(HERE, before.at(-1)!),
-    ...isProgram ? rest : args,
+    ...isServer ? rest : args,
   ], { stdio: [hasPipe ? "pipe" : "inherit", "inherit", "inherit"], env });
   child.on("error", (error) => {
     const missing = "code" in error && error.code === "ENOENT";

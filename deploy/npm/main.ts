@@ -26,7 +26,7 @@ async function isCurrent(): Promise<boolean> {
   const paths = ["deno.json", "deno.lock", "felix.ts", "testing.ts"].map((name) =>
     join(ROOT, name)
   );
-  for (const folder of [...workspace, "deploy/npm", "testing"].map((name) => join(ROOT, name))) {
+  for (const folder of [...workspace, "deploy/npm"].map((name) => join(ROOT, name))) {
     const below = await readdir(folder, { recursive: true });
     paths.push(folder, ...below.map((name) => join(folder, name)));
   }

@@ -65,11 +65,8 @@ export async function packClient(root: string, dist: string, built: string): Pro
   const { version, license, engines, peerDependencies } = await readJson<Manifest>(
     join(root, "package.json"),
   );
-  // QUIC in Node and Bun needs `@matrixai/quic`, and `felix keygen` needs `@felix/transport`.
-  const optional = {
-    "@matrixai/quic": peerDependencies!["@matrixai/quic"],
-    "@felix/transport": version,
-  };
+  // QUIC in Node and Bun needs `@matrixai/quic`.
+  const optional = { "@matrixai/quic": peerDependencies!["@matrixai/quic"] };
   const manifest = {
     name: "@felix/client",
     version,

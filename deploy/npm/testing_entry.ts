@@ -1,7 +1,7 @@
 // Builds `@felix/client/testing` as JavaScript with declarations. It is placed beside the launcher
 // that it runs, and imports the client of the same package.
 
-import { join } from "@std/path";
+import { basename, join } from "@std/path";
 import { ENGINE } from "./client_build.ts";
 import { run } from "./run.ts";
 
@@ -23,15 +23,20 @@ export declare class TestJobError extends Error {
 export declare function testJob<Data>(data: Data, options?: TestJobOptions): RunnableJob<Data>;
 `;
 
+const TEST_BROKER = "cli/test_broker.ts";
+const TEST_JOB = "client/jobs/test_job";
 /** The modules with the public types. */
-const TYPED = ["testing/test_broker.ts", "testing/test_job_types.ts"];
+const TYPED = [TEST_BROKER, `${TEST_JOB}/test_job_types.ts`];
 
 /** Writes `testing.js`, `.cjs` and `.d.cts` to `folder`, which holds the client in `lib/`. */
 export async function writeTestingEntry(root: string, folder: string): Promise<void> {
-  const parts = await Array.fromAsync(Deno.readDir(join(root, "testing")));
+  const parts = await Array.fromAsync(Deno.readDir(join(root, TEST_JOB)));
+  const modules = parts.map(({ name }) => `${TEST_JOB}/${name}`)
+    .filter((source) => !source.endsWith("_test.ts"));
   await Deno.mkdir(join(folder, "testing"));
-  for (const source of ["testing.ts", ...parts.map(({ name }) => `testing/${name}`)]) {
-    const script = join(folder, source.replace(/ts$/, "js"));
+  for (const source of ["testing.ts", TEST_BROKER, ...modules]) {
+    const target = source === "testing.ts" ? source : `testing/${basename(source)}`;
+    const script = join(folder, target.replace(/ts$/, "js"));
     const flags = ["--quiet", "--source-map", "none", "--output", script];
     await run(Deno.execPath(), ["transpile", ...flags, source], root);
     const text = await Deno.readTextFile(script);
@@ -46,7 +51,9 @@ export async function writeTestingEntry(root: string, folder: string): Promise<v
 
 /** Points imports at the folder `client`, and at the other modules with their new `extension`. */
 function linked(text: string, client: string, extension: string): string {
-  return text.replace(/(?<=from "\.\/[\w/]+\.)[jt]s(?=")/g, extension)
+  // The entry point finds all of its modules in one folder.
+  return text.replace(/(?<=from "\.\/)[\w/]+(?=\/\w+\.[jt]s")/g, "testing")
+    .replace(/(?<=from "\.\/[\w/]+\.)[jt]s(?=")/g, extension)
     .replace(/"@felix\/(client(?:\/admin)?)"/g, `"${client}/$1/mod.js"`)
     .replaceAll('"@felix/client/internal"', `"${client}/${ENGINE}.js"`)
     .replace('"@felix/client/errors"', `"${client}/client/errors.js"`);

@@ -1,13 +1,7 @@
 // `deno task test-staged`: publishes the staged npm packages to a registry on loopback, and
 // installs them from there under their aliases, with the commands of docs/installation.md.
 
-import {
-  assert,
-  assertEquals,
-  assertExists,
-  assertRejects,
-  assertStringIncludes,
-} from "@std/assert";
+import { assert, assertEquals, assertExists, assertRejects } from "@std/assert";
 import { basename, dirname } from "@std/path";
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -121,17 +115,10 @@ Deno.test("a release under another scope works under the names @felix/*", async 
     assertEquals(printed, promisedBy(EXAMPLE));
   });
 
-  await context.step("the client installs alone, and accepts its peer's alias", async () => {
+  await context.step("the client installs alone", async () => {
     const alone = await newProject(`${base.path}/alone`, registry);
     await alone.type(installCommand("client"));
     assertEquals(await alone.type("ls node_modules/*"), "client\n");
     await alone.type("node --input-type=module -e 'import \"@felix/client\"'");
-    await alone.type(installCommand("transport"));
-    // This fails if an installed package does not satisfy the peer dependency.
-    assertStringIncludes(await alone.type("npm ls --all"), `npm:@${SCOPE}/transport`);
-    const program = `import { runFelix } from "@felix/client/cli";
-      Deno.exit(await runFelix(["keygen", "certificate", "localhost"]));`;
-    await alone.type(`deno eval '${program}'`);
-    assert(existsSync(`${base.path}/alone/localhost.pem`));
   });
 });

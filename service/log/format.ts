@@ -43,7 +43,7 @@ export function textLine(event: LogEvent): string {
   return `${visible(parts.join(" "))}\n`;
 }
 
-/** Escapes line breaks and hidden characters, as `client/cli/output/visible_text.ts` does. */
+/** Escapes line breaks and hidden characters, as `cli/output/visible_text.ts` does. */
 function visible(text: string): string {
   return text.replace(HIDDEN, (character) => {
     const short = { "\n": "\\n", "\r": "\\r", "\t": "\\t" }[character];

@@ -1,5 +1,5 @@
 // Escapes names from a data directory for a terminal, so that they cannot break lines or send
-// control sequences. Pure. The escapes are those of `client/cli/output/visible_text.ts`.
+// control sequences. Pure. The escapes are those of `cli/output/visible_text.ts`.
 
 /** Control and invisible characters, except the harmless joiners used in words and emoji. */
 const HIDDEN = /[[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{DI}\ufff9-\ufffb]--[\u200c\u200d\ufe0f]]/gv;

@@ -1,5 +1,5 @@
 // `felix mirror` between two brokers (spec/mirror.md): what is copied, and what the operator reads.
-// The rules under faults are tested beside the code, in client/cli/mirror/.
+// The rules under faults are tested beside the code, in cli/mirror/.
 
 import { ConnectionError } from "@felix/client/errors";
 import { encodeRecordBlock, shardForKey } from "@felix/wire";

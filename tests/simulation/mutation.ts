@@ -19,11 +19,11 @@ export const PLACES = {
     scenarios: "broker/replication/",
   },
   cluster: { mutants: CLUSTER, folder: "broker", scenarios: "tests/simulation/cluster/scenarios" },
-  mirror: { mutants: MIRROR, folder: "client/cli/mirror", scenarios: "client/cli/mirror/" },
+  mirror: { mutants: MIRROR, folder: "cli/mirror", scenarios: "cli/mirror/" },
   backup: {
     mutants: BACKUP,
-    folder: "client/cli/backup",
-    scenarios: "client/cli/backup/follow_test.ts",
+    folder: "cli/backup",
+    scenarios: "cli/backup/follow_test.ts",
   },
 } as const;
 
@@ -100,7 +100,7 @@ async function copy(from: string, to: string): Promise<void> {
 async function prepare(folder: string): Promise<void> {
   const root = fileURLToPath(ROOT);
   const { workspace } = JSON.parse(await Deno.readTextFile(join(root, "deno.json")));
-  for (const part of [...workspace, "testing", ...TESTS]) {
+  for (const part of [...workspace, ...TESTS]) {
     await copy(join(root, part), join(folder, part));
   }
   for (const file of ["deno.json", "deno.lock", "testing.ts"]) {

@@ -25,9 +25,14 @@ const PACKAGES = [
   "controlplane",
   "client",
   "console",
-  "gateway",
-  "kafka",
+  "cli",
 ];
+
+/** Packages inside another's folder, which imports them by name like any other package. */
+const NESTED: Readonly<Record<string, string>> = {
+  gateway: "broker/gateway/",
+  kafka: "broker/kafka/protocol/",
+};
 
 export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
   wire: { workspace: [], external: [] },
@@ -70,6 +75,7 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
   },
   kafka: { workspace: [], external: ["node:zlib"] },
   console: { workspace: ["client"], external: ["node:", "@std/", "preact", "uplot"] },
+  cli: { workspace: [...PACKAGES, ...Object.keys(NESTED)], external: ["node:", "@std/"] },
 };
 
 /** Subpackages: their parent may import them, but they may not import it. */
@@ -86,7 +92,10 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
 const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/qmux"];
 
 /** Internals that test support may import, to run commands in its own process. */
-const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
+const ENTRY_PARTS = ["broker/dev/", "cli/", "raft/command/"];
+
+/** The modules of `@felix/client/testing`, which `testing.ts` joins into one entry point. */
+const TESTING_PARTS = ["cli/test_broker.ts", "client/jobs/test_job/"];
 
 /** Files that may import package internals, because they assemble servers in one process. */
 const SIMULATED_SERVERS = [
@@ -100,7 +109,7 @@ const SIMULATED_SERVERS = [
 export function entryPoints(files: readonly RepositoryFile[]): Set<string> {
   const entries = new Set<string>();
   for (const { path, text } of files) {
-    if (!/^[a-z]+\/deno\.json$/.test(path)) continue;
+    if (!/^(?:[a-z]+\/)+deno\.json$/.test(path) || packageOf(path) === null) continue;
     const { name, exports } = JSON.parse(text) as { name: string; exports: unknown };
     if (typeof exports === "string") entries.add(name);
     else for (const key of Object.keys(exports as object)) entries.add(name + key.slice(1));
@@ -110,6 +119,8 @@ export function entryPoints(files: readonly RepositoryFile[]): Set<string> {
 
 /** The package of a path; `null` for tests, examples and docs. */
 function packageOf(path: string): string | null {
+  const nested = Object.keys(NESTED).find((name) => path.startsWith(NESTED[name]!));
+  if (nested !== undefined) return nested;
   const part = SUBPACKAGES.find((part) => path.startsWith(`${part}/`));
   if (part !== undefined) return part;
   const first = path.split("/")[0]!;
@@ -138,6 +149,8 @@ function checkFileImport(from: string, to: string): string | null {
   if (from.startsWith("tests/support/") && ENTRY_PARTS.some((part) => to.startsWith(part))) {
     return null;
   }
+  if (from === "testing.ts" && TESTING_PARTS.some((part) => to.startsWith(part))) return null;
+  if (pkg === "cli" && isForTests(from) && to.startsWith("client/testing/")) return null;
   if (target === null) {
     const forTests = pkg === null || (isForTests(from) && to.startsWith("tests/"));
     return forTests ? null : `a package imports ${to}, which is outside all packages`;

@@ -14,6 +14,8 @@ const manifests: RepositoryFile[] = [
     text: '{"name":"@felix/broker","exports":{".":"./mod.ts","./config":"./config/mod.ts"}}',
   },
   { path: "client/deno.json", text: '{"name":"@felix/client","exports":"./mod.ts"}' },
+  { path: "cli/deno.json", text: '{"name":"@felix/cli","exports":"./mod.ts"}' },
+  { path: "broker/gateway/deno.json", text: '{"name":"@felix/gateway","exports":"./mod.ts"}' },
 ];
 const entries = entryPoints(manifests);
 
@@ -35,6 +37,10 @@ const allowed: [string, string][] = [
   ["broker/peers/a.ts", "../replication/mod.ts"],
   ["broker/peers/protocol/a.ts", "../../replication/mod.ts"],
   ["client/a.ts", "@felix/transport"],
+  ["broker/process/a.ts", "@felix/gateway"],
+  ["broker/gateway/a.ts", "@felix/client"],
+  ["cli/a.ts", "@felix/broker"],
+  ["cli/a_test.ts", "../client/testing/fixture.ts"],
   ["tests/conformance/a_test.ts", "@felix/broker"],
   ["tests/conformance/a_test.ts", "@felix/broker/config"],
   ["tests/support/a.ts", "../../broker/dev/state.ts"],
@@ -83,6 +89,15 @@ const refused: [string, string, string][] = [
   ["client/values/a.ts", "../jobs/b.ts", "client/values/ must not import client/jobs/"],
   ["client/jobs/steps/a.ts", "../../typed/b.ts", "client/jobs/ must not import client/typed/"],
   ["client/typed/a.ts", "../jobs/b.ts", "client/typed/ must not import client/jobs/"],
+  ["client/a.ts", "@felix/cli", "client must not depend on cli"],
+  ["cli/a.ts", "../client/a.ts", "deep import of client/a.ts; use the package's entry point"],
+  ["broker/gateway/a.ts", "@felix/storage", "gateway must not depend on storage"],
+  ["broker/kafka/protocol/a.ts", "@felix/wire", "kafka must not depend on wire"],
+  [
+    "broker/kafka/a.ts",
+    "./protocol/errors.ts",
+    "deep import of broker/kafka/protocol/errors.ts; use the package's entry point",
+  ],
   ["client/a.ts", "jose", "client must not use the package jose"],
   ["client/a.ts", "@felix/broker", "client must not depend on broker"],
   [

@@ -32,7 +32,7 @@ function linksIn(text: string): string[] {
 /** Files and folders that a Markdown text names in backticks. */
 function pathsIn(text: string): string[] {
   const folders = "wire|transport|storage|raft|service|broker|controlplane|client|tests|docs|" +
-    "examples";
+    "examples|cli";
   const pattern = new RegExp("`((?:" + folders + ")/[\\w./-]*(?:\\.\\w+|/))(?: [^`]*)?`", "g");
   return [...text.matchAll(pattern)].map((match) => match[1]!);
 }

@@ -1,7 +1,7 @@
 // A server process for a test. It runs under the current Deno, its output is collected up to a
 // limit, and it is stopped by its process id. A process that outlives its test is killed.
 
-import manifest from "../../deno.json" with { type: "json" };
+import { BROKER_V8_FLAGS } from "@felix/broker/launch";
 import { fromBundle } from "./bundles.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { poll, within } from "./poll.ts";
@@ -30,10 +30,6 @@ export interface ServerPlan {
   /** The process's complete environment. */
   readonly env: Readonly<Record<string, string>>;
 }
-
-/** The V8 flags that `deno task broker` uses. */
-const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.split(" ")
-  .filter((word) => word.startsWith("--v8-flags"));
 
 /** Maximum characters of output retained per pipe; the oldest are dropped. */
 const MAX_OUTPUT = 256 * 1024;
@@ -75,7 +71,7 @@ export class ServerProcess implements AsyncDisposable {
   constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
     const flags = ["--quiet", ...SERVER_PERMISSIONS];
-    if (module === "broker/main.ts") flags.push(...BROKER_V8_FLAGS);
+    if (module === "broker/main.ts") flags.push(BROKER_V8_FLAGS);
     const fromSource = plan?.args ?? ["run", ...flags, module, ...args];
     const command = root === undefined ? fromBundle(module, fromSource) : [...fromSource];
     if ("TEST_MEMORY_PROBE" in env) command.splice(1, 0, ...MEMORY_PROBE);

@@ -69,7 +69,7 @@ Deno.test("a property that is not awaited is reported", () => {
 });
 
 Deno.test("the client library uses no static method that Node 20 lacks", () => {
-  const paths = ["client/cache/a.ts", "client/cli/a.ts", "client/a_test.ts", "broker/a.ts"];
+  const paths = ["client/cache/a.ts", "cli/a.ts", "client/a_test.ts", "broker/a.ts"];
   const findings = paths.map((path) => check(lint, path, "Promise.withResolvers();\n").length);
   assertEquals(findings, [1, 0, 0, 0]);
 });
@@ -100,7 +100,7 @@ Deno.test("only entry points may use console", () => {
     "broker/server/a.ts:1: console.log outside an entry point",
   ]);
   assertEquals(check(lint, "broker/server/a.ts", "// console.log(1)\n"), []);
-  for (const path of ["broker/main.ts", "client/cli/a.ts", "examples/a.ts", "tests/bench/a.ts"]) {
+  for (const path of ["broker/main.ts", "cli/a.ts", "examples/a.ts", "tests/bench/a.ts"]) {
     assertEquals(check(lint, path, text), []);
   }
 });

@@ -26,11 +26,10 @@ export const CONFORMANCE_SUITE = `${CONFORMANCE}suite.ts`;
 /** The test files under these paths run without permissions, unless they end in `_io_test.ts`. */
 const WITHOUT_PERMISSIONS: readonly string[] = [
   "broker/",
+  "cli/",
   "client/",
   "console/",
   "controlplane/",
-  "gateway/",
-  "kafka/",
   "raft/",
   "service/",
   "storage/",

@@ -7,7 +7,7 @@ import { Random } from "../../../tests/simulation/random.ts";
 import { Call } from "../../call.ts";
 import { parseCommandLine } from "../../command_line.ts";
 import type { CommandHost } from "../../host.ts";
-import { FelixError } from "../../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { backupCommands } from "../backup_commands.ts";
 import { labelOf, outdatedShards, piecesIn, piecesOf, shardId } from "../manifest.ts";
 import type { Manifest, Piece, Resource } from "../manifest.ts";

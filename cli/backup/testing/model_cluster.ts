@@ -4,7 +4,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { BackupLog, BackupShard, HeldLog, Message } from "@felix/wire";
-import { FelixError } from "../../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import type { Metadata, Resource } from "../manifest.ts";
 import type { Site, TransferPlan } from "../site.ts";
 import type { Process } from "./process.ts";

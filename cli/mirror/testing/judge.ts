@@ -3,7 +3,7 @@
 
 import { decodeRecordBlock, encodeRecordBlock, shardForKey } from "@felix/wire";
 import type { RecordHeader, StreamRecord } from "@felix/wire";
-import { fromUtf8, toBytes } from "../../../client/internal/bytes.ts";
+import { fromUtf8, toBytes } from "@felix/client/internal";
 import type { Position } from "../state.ts";
 import type { MemoryLog } from "./memory_cluster.ts";
 

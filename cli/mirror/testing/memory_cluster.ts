@@ -2,8 +2,8 @@
 // client. A test changes it directly, as retention, a failover or an operator would.
 
 import { decodeRecordBlock, type StreamRecord } from "@felix/wire";
-import { CursorError, NotFoundError, OffsetMismatchError } from "../../../client/errors/classes.ts";
-import { fromUtf8 } from "../../../client/internal/bytes.ts";
+import { CursorError, NotFoundError, OffsetMismatchError } from "@felix/client";
+import { fromUtf8 } from "@felix/client/internal";
 import { SYSTEM_CLOCK } from "../cluster.ts";
 import type {
   Caveat,

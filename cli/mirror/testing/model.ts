@@ -5,8 +5,8 @@
 import { decodeRecordBlock } from "@felix/wire";
 import { Random } from "../../../tests/simulation/random.ts";
 import { VirtualClock } from "../../../tests/support/virtual_clock.ts";
-import { FelixError } from "../../../client/errors/felix_error.ts";
-import { fromUtf8, toBytes } from "../../../client/internal/bytes.ts";
+import { FelixError } from "@felix/client";
+import { fromUtf8, toBytes } from "@felix/client/internal";
 import { promote } from "../promotion.ts";
 import { Relay } from "../relay.ts";
 import type { MirrorState } from "../state.ts";

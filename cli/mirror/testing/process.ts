@@ -2,7 +2,7 @@
 // requests takes a seeded time, and may fail, land late or lose its response.
 
 import type { Random } from "../../../tests/simulation/random.ts";
-import { FelixError } from "../../../client/errors/felix_error.ts";
+import { FelixError } from "@felix/client";
 import { SYSTEM_CLOCK } from "../cluster.ts";
 import type { Clock, MirrorCluster, MirrorStream, ShardLog } from "../cluster.ts";
 

@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { testCertificates } from "../../../tests/support/certificates.ts";
 import { IdentityProvider } from "../../../tests/support/clusters/identity_provider.ts";
 import { freePortRange } from "../../../tests/support/free_ports.ts";
-import { REPOSITORY_ROOT } from "../../../tests/support/repository.ts";
+import { PROGRAMS } from "../../../tests/support/programs.ts";
 import { temporaryFolder } from "../../../tests/support/temporary_folder.ts";
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
 import { networkWith, providerNetwork } from "./provider_network.ts";
@@ -82,8 +82,7 @@ Deno.test("a private CA is trusted under the permissions of the control plane's 
     const answer = await network.fetch(new URL(Deno.args[0]), [], network.timeout(60_000));
     console.log(Object.keys(await answer.json()).join());`,
   );
-  const { tasks } = JSON.parse(await Deno.readTextFile(new URL("deno.json", REPOSITORY_ROOT)));
-  const flags = tasks.controlplane.command.match(/--allow-\S+/g);
+  const { flags } = PROGRAMS.controlplane;
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "--no-config", "--no-prompt", ...flags, script, `${provider.issuer}/keys`],
     env: { NODE_EXTRA_CA_CERTS: caFile, NO_PROXY: "*" },

@@ -1,6 +1,7 @@
 // Felix in the failover benchmark: three machines of `felix server`, as `felix cluster init` sets
 // them up. Server N leads the stream sN, the cache cN and the queue qN, so balancing is at rest.
 
+import type { ClusterFile } from "@felix/broker/launch";
 import { connect } from "@felix/client";
 import { AdminClient, type ShardAssignment } from "@felix/client/admin";
 import { Machines } from "../../support/clusters/machines.ts";
@@ -10,11 +11,6 @@ import { metricIn } from "../../support/servers.ts";
 import { bystanderOf, SERVERS, type Start, WAIT } from "./contender.ts";
 
 const SHARDS_PER_SERVER = 3;
-
-interface ClusterFile {
-  readonly clusterId: string;
-  readonly ports: { readonly raft: number; readonly controlPlaneMetrics: number };
-}
 
 function clusterFileOf({ folder }: Machines): ClusterFile {
   return JSON.parse(Deno.readTextFileSync(`${folder}/prod/node-1/cluster.json`));

@@ -8,13 +8,12 @@ import { isForTests, REPOSITORY_ROOT } from "../repository.ts";
 type Node = Deno.lint.Node;
 type Report = (at: { readonly range: Deno.lint.Range }, message: string) => void;
 
-const MAY_PRINT = /^(?:client\/cli|broker\/dev|tests\/bench|examples)\/|\/main\.ts$/;
-const PACKAGE =
-  /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console|kafka|gateway)\//;
+const MAY_PRINT = /^(?:cli|broker\/dev|tests\/bench|examples)\/|\/main\.ts$/;
+const PACKAGE = /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console|cli)\//;
 /** Code that simulations drive, which must use no clock, randomness or I/O directly. */
 const PURE = [
   "wire/",
-  "kafka/",
+  "broker/kafka/protocol/",
   "broker/core/",
   "broker/replication/",
   "broker/peers/protocol/",
@@ -102,7 +101,8 @@ const rules = {
   })),
 
   "one-judge-of-outcomes": rule(
-    (path) => /^client\/(?!errors\/|admin\/|call\/call\.ts$)/.test(path) && !isForTests(path),
+    (path) =>
+      /^(?:cli\/|client\/(?!errors\/|admin\/|call\/call\.ts$))/.test(path) && !isForTests(path),
     (report) => ({
       'NewExpression[callee.name="OutcomeUnknownError"]': (node: Node) =>
         report(node, "report the facts to a Call, which decides whether the outcome is unknown"),
@@ -129,7 +129,8 @@ const rules = {
   ),
 
   "runs-on-node-20": rule(
-    (path) => /^(?:client\/(?!cli\/)|wire\/|testing\.ts$)/.test(path) && !isForTests(path),
+    (path) =>
+      /^(?:client\/|wire\/|testing\.ts$|cli\/test_broker\.ts$)/.test(path) && !isForTests(path),
     (report) =>
       members(
         /^(?:Promise\.(?:withResolvers|try)|(?:Map|Object)\.groupBy|Array\.fromAsync)$/,

@@ -13,8 +13,7 @@ const NOT_LOADED = "transport/certificates/issue.ts";
 
 Deno.test("the client uses no built-in that Node 20 lacks", async () => {
   const manifest = await Deno.readTextFile(new URL("client/deno.json", REPOSITORY_ROOT));
-  // Leave out the CLI, which runs only in Deno.
-  const { "./cli": _, ...entries }: Record<string, string> = JSON.parse(manifest).exports;
+  const entries: Record<string, string> = JSON.parse(manifest).exports;
   const config = fileURLToPath(new URL("node_20.json", import.meta.url));
   const { stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["check", "--no-lock", "--config", config, ...Object.values(entries)],
