@@ -27,8 +27,8 @@ step format gate first - deno fmt --check
 step lint gate first - deno lint
 
 step check gate check - deno task check
-step readme gate check npm deno task test-readme
-step readme-runtimes full check npm deno task test-readme --all-runtimes
+step readme gate check npm deno task test readme
+step readme-runtimes full check npm deno task test readme --all-runtimes
 step bench-types full check - deno check --config tests/bench/bench.json tests/bench
 
 step quick gate main - deno task test
@@ -36,19 +36,19 @@ step conformance gate main python,bundles deno task test --slow "${over_quic[@]}
 step sim-service gate main - deno task test "${found_faults[@]}"
 step conformance-rest full main python,bundles deno task test --slow tests/conformance \
   "${codec[@]/#/--ignore=}" "${over_quic[@]/#/--ignore=}"
-step plain full main - deno task test-plain
+step plain full main - deno task test plain
 step slow full main python,bundles \
   deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
-step installed full main npm,postgres deno task test-installed
-step releases full main npm,python,nats-server,redis-server,bundles deno task test-releases
-step recipes full main npm deno task test-recipes
-step medusa full main npm,postgres,redis-server deno task test-medusa
+step installed full main npm,postgres deno task test installed
+step releases full main npm,python,nats-server,redis-server,bundles deno task test releases
+step recipes full main npm deno task test recipes
+step medusa full main npm,postgres,redis-server deno task test medusa
 step release full main npm deno task release --dry-run
-step staged full main npm deno task test-staged
+step staged full main npm deno task test staged
 step workflows full main actionlint actionlint
-step latest-tools nightly main npm env TEST_LATEST=1 deno task test-installed --filter "the newest"
-step latest-recipes nightly main npm env TEST_LATEST=1 deno task test-recipes
-step windows named main npm,wine deno task test-windows
+step latest-tools nightly main npm env TEST_LATEST=1 deno task test installed --filter "the newest"
+step latest-recipes nightly main npm env TEST_LATEST=1 deno task test recipes
+step windows named main npm,wine deno task test windows
 
 # Clusters of real processes depend on timing, so their steps share a lane.
 step failover gate clusters - \
@@ -57,16 +57,16 @@ step formats gate clusters - deno task test tests/formats
 step published-client gate clusters python,bundles \
   deno task test tests/interop "${third_party[@]/#/--ignore=}"
 step compatibility gate clusters - deno task test --slow tests/compatibility
-step rehearsal gate clusters npm deno task rehearse
-step rehearsal-full full clusters npm deno task rehearse --rest
+step rehearsal gate clusters npm deno task test rehearsal
+step rehearsal-full full clusters npm deno task test rehearsal --rest
 step browser full clusters python,chromium,nginx deno task test tests/browser
 step deploy full clusters npm,helm,promtool,rclone \
   deno task test tests/deploy --ignore="$kubernetes"
 step kubernetes full clusters helm,kubectl,etcd,kube-apiserver deno task test "$kubernetes"
-step locks full clusters go deno task test-locks
-step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres,bundles deno task test-kafka
-step openapi full clusters python,go deno task test-openapi
-step kafka-oracle full clusters javac,mvn deno task compare-kafka
+step locks full clusters go deno task test locks
+step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres,bundles deno task test kafka-clients
+step openapi full clusters python,go deno task test openapi
+step kafka-oracle full clusters javac,mvn deno task test kafka-oracle
 step bench nightly clusters python,nats-server,redis-server,postgres deno task bench --smoke
 
 # These miss their deadlines beside a busy lane, so they start when the two lanes above have ended.
@@ -77,7 +77,7 @@ step clusters full quiet python,bundles \
   deno task test --slow --clusters=only "${own_steps[@]/#/--ignore=}"
 step interop full quiet npm,python,nats-server,redis-server,bundles \
   deno task test "${third_party[@]}"
-step upgrade full quiet python deno task test-upgrade
+step upgrade full quiet python deno task test upgrade
 
 # The simulations run in virtual time, so they take whatever CPU the other lanes leave idle.
 # They read no Markdown, so `--resume` does not repeat them when only that has changed.
@@ -85,8 +85,8 @@ step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10
 step sim-cluster gate idle - deno task sim cluster --seeds 1 --jobs 1
 step sim-maintenance gate idle - deno task sim maintenance --jobs 1
-step sim-backup gate idle - deno task sim-backup --seeds 20
-step sim-mirror gate idle - deno task sim-mirror --seeds 100
+step sim-backup gate idle - deno task sim backup --seeds 20
+step sim-mirror gate idle - deno task sim mirror --seeds 100
 step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
 step mutants-apply gate idle - deno task test tests/simulation/mutation_test.ts
 step scenarios full idle - deno task test tests/simulation "${crash_tests[@]/#/--ignore=}" \
@@ -99,14 +99,14 @@ step cluster-seeds full idle - deno task sim cluster --seed "$new_seed" --seeds 
 step service-seeds full idle - deno task sim service --seed "$new_seed" --seeds 100 --jobs 1
 step maintenance-seeds full idle - \
   deno task sim maintenance --seed "$new_seed" --seeds 4 --jobs 1
-step backup-seeds full idle - deno task sim-backup --seed "$new_seed" --seeds 400
-step mirror-seeds full idle - deno task sim-mirror --seed "$new_seed"
+step backup-seeds full idle - deno task sim backup --seed "$new_seed" --seeds 400
+step mirror-seeds full idle - deno task sim mirror --seed "$new_seed"
 step raft-search nightly idle - deno task sim --seed "$new_seed" --minutes 30
 step replication-search nightly idle - deno task sim replication --seed "$new_seed" --minutes 30
 step cluster-search nightly idle - deno task sim cluster --seed "$new_seed" --minutes 60
 step service-search nightly idle - deno task sim service --seed "$new_seed" --minutes 60
 step maintenance-search nightly idle - deno task sim maintenance --seed "$new_seed" --minutes 30
-step backup-search nightly idle - deno task sim-backup --seed "$new_seed"
+step backup-search nightly idle - deno task sim backup --seed "$new_seed"
 step cluster-mutants nightly idle - deno task sim cluster --mutants
 step raft-mutants nightly idle - deno task sim --mutants
 step replication-mutants nightly idle - deno task sim replication --mutants

@@ -1,4 +1,4 @@
-// A few sequences of the backup model; `deno task sim-backup` runs many.
+// A few sequences of the backup model; `deno task sim backup` runs many.
 
 import { runSequence } from "./testing/model.ts";
 import { runMoments } from "./testing/moments.ts";

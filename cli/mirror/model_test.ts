@@ -1,4 +1,4 @@
-// A few sequences of the mirror model; `deno task sim-mirror` runs many.
+// A few sequences of the mirror model; `deno task sim mirror` runs many.
 
 import { runSequence } from "./testing/model.ts";
 

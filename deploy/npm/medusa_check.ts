@@ -1,4 +1,4 @@
-// `deno task test-medusa`: starts Medusa, an application that was written for BullMQ on Redis, with
+// `deno task test medusa`: starts Medusa, an application that was written for BullMQ on Redis, with
 // the packaged client as its backend. Medusa reports itself healthy even if its workers have not
 // started, so only what its handlers print counts.
 

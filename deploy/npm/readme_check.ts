@@ -1,4 +1,4 @@
-// `deno task test-readme`: types the README's commands in order, in a fresh clone of the last
+// `deno task test readme`: types the README's commands in order, in a fresh clone of the last
 // commit and then in an empty folder, and runs the first example of each guide in Node 20.
 // `--all-runtimes` adds Deno, its older versions and npm 12. Rule: programs run unchanged, and
 // commands only get the arguments in `APPENDED`.

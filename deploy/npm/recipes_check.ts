@@ -1,4 +1,4 @@
-// `deno task test-recipes`: runs the code of docs/serverless.md with the packaged client, in
+// `deno task test recipes`: runs the code of docs/serverless.md with the packaged client, in
 // Next.js and in a process that is frozen between invocations, as a Lambda is.
 
 import { assertEquals } from "@std/assert";

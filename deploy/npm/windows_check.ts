@@ -1,4 +1,4 @@
-// `deno task test-windows`: runs the installed package with the Windows builds of Node and Deno
+// `deno task test windows`: runs the installed package with the Windows builds of Node and Deno
 // under Wine. It needs Wine 10: V8 does not start under Wine 8.
 
 import { assertEquals, assertMatch } from "@std/assert";

@@ -1,4 +1,4 @@
-// `deno task test-staged`: publishes the staged npm packages to a registry on loopback, and
+// `deno task test staged`: publishes the staged npm packages to a registry on loopback, and
 // installs them from there under their aliases, with the commands of docs/installation.md.
 
 import { assert, assertEquals, assertExists, assertRejects } from "@std/assert";

@@ -1,4 +1,4 @@
-// `deno task rehearse`: runs ordinary programs on the working tree and on the last release,
+// `deno task test rehearsal`: runs ordinary programs on the working tree and on the last release,
 // each with its own client and server, and prints one table. README.md explains it.
 
 import { relative } from "@std/path";
@@ -43,7 +43,7 @@ function readCounts(file: URL, fingerprint: string): CountsByRow {
     counts.size > 0
       ? `The releases' counts are those in ${relative(".", file.pathname)}.`
       : "No counts are stored for these releases, programs and runtimes, so the releases are " +
-        `measured. To store them: deno task rehearse ${flags.rest ? "--rest " : ""}--record`,
+        `measured. To store them: deno task test rehearsal ${flags.rest ? "--rest " : ""}--record`,
   );
   return counts;
 }

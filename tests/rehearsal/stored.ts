@@ -38,7 +38,7 @@ export function formatCounts(
   fingerprint: string,
 ): string {
   const head = [
-    [`# Written by \`deno task rehearse --record\`. Fingerprint: ${fingerprint}`],
+    [`# Written by \`deno task test rehearsal --record\`. Fingerprint: ${fingerprint}`],
     [`# Each cell is ${versions.join("/")}`, ...MEASURE_NAMES],
   ];
   const rows = [...counts].map(([name, releases]) => [name, ...cellsOf(releases)]);

@@ -1,7 +1,8 @@
 // Command line of the simulations: Raft by default, or shard replication with `replication`. Runs
 // one seed, or many on every core, and prints a failing seed with the command that replays it.
 // `--mutants` removes safeguards. `--crashes` simulates two power losses, and each disk fault, at
-// every point of every log. `cluster`, `service` and `maintenance` simulate whole brokers.
+// every point of every log. `cluster`, `service` and `maintenance` simulate whole brokers, and
+// `backup` and `mirror` compare those commands with a model.
 // deno-lint-ignore-file no-console -- a command that prints what came of it
 
 import { parseArgs } from "node:util";
@@ -10,7 +11,7 @@ import { tryMutants } from "./mutation.ts";
 import * as raftProfiles from "./raft/profile.ts";
 import * as replicationProfiles from "./replication/profile.ts";
 import { SEED_FLAGS, seedsOf } from "./seeds.ts";
-import { CRASH_TESTS, SUBJECTS } from "./subjects.ts";
+import { CRASH_TESTS, MODELS, SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
 
 if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
@@ -18,6 +19,7 @@ if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
        deno task sim cluster [FLAG...]   (flags: tests/simulation/cluster/README.md)
        deno task sim service [FLAG...]   (flags: tests/simulation/service/README.md)
        deno task sim maintenance [FLAG...]   (flags: tests/simulation/maintenance/README.md)
+       deno task sim ${[...MODELS.keys()].join(" | ")} [--seed N] [--seeds N] [--fail-fast]
 
   --seed N        the first seed (default 1)
   --seeds N       how many seeds to run (default 200)
@@ -49,6 +51,15 @@ if (load !== undefined) {
   Deno.exit(await main(Deno.args.slice(1)).catch(refuseFlag));
 }
 
+const model = MODELS.get(Deno.args[0] ?? "");
+if (model !== undefined) {
+  const { code } = await new Deno.Command(Deno.execPath(), {
+    args: ["run", model, ...Deno.args.slice(1)],
+    cwd: new URL("../../", import.meta.url),
+  }).spawn().status;
+  Deno.exit(code);
+}
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -62,7 +73,7 @@ const { values, positionals } = parseArgs({
 });
 const subject = (positionals[0] ?? "raft") as Subject;
 if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
-  const names = [...OF_CLUSTERS.keys(), ...Object.keys(SUBJECTS)];
+  const names = [...OF_CLUSTERS.keys(), ...MODELS.keys(), ...Object.keys(SUBJECTS)];
   console.error(`What is simulated is one of ${names.join(", ")}`);
   Deno.exit(2);
 }

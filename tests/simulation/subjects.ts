@@ -14,6 +14,12 @@ export const SUBJECTS = {
 
 export type Subject = keyof typeof SUBJECTS;
 
+/** The simulations against a model, by their programs, which need no permissions. */
+export const MODELS: ReadonlyMap<string, string> = new Map([
+  ["backup", "cli/backup/testing/main.ts"],
+  ["mirror", "cli/mirror/testing/main.ts"],
+]);
+
 /** The tests that `--crashes` runs in full. Any other run of them tries a sample of the faults. */
 export const CRASH_TESTS: readonly string[] = [
   "tests/simulation/storage",

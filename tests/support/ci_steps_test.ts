@@ -1,14 +1,15 @@
-// Every test file and test task belongs to a step of `.ci/run`, and the script reports a step that
+// Every test file and suite belongs to a step of `.ci/run`, and the script reports a step that
 // fails or that skips its tests.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import { succeed } from "../deploy/program.ts";
-import { CRASH_TESTS } from "../simulation/subjects.ts";
+import { CRASH_TESTS, MODELS } from "../simulation/subjects.ts";
 import { REPOSITORY_ROOT, type RepositoryFile, repositoryFiles } from "./repository.ts";
 import { select } from "./selection.ts";
 import { resolveRelative } from "./source/import_circles.ts";
+import { suiteOf, SUITES } from "./suites.ts";
 import { runsOf } from "./tiers.ts";
 
 const ROOT = fileURLToPath(REPOSITORY_ROOT);
@@ -23,10 +24,15 @@ type Step = typeof STEPS[number];
 
 const textOf = (path: string) => FILES.find((file) => file.path === path)!.text;
 
+const isPath = (word: string) => /^\w+\//.test(word);
+
 /** The files that a step starts, and runs whole. */
 function entriesOf({ task, args }: Step, files: readonly RepositoryFile[]): readonly string[] {
   if (args.includes("--filter")) return [];
   if (args.includes("--crashes")) return select(CRASH_TESTS, files).files;
+  const suite = task === "test" ? suiteOf(args) : undefined;
+  if (suite !== undefined) return select(suite.args.filter(isPath), files).files;
+  if (task === "sim" && MODELS.has(args[0] ?? "")) return [MODELS.get(args[0]!)!];
   if (task === "test") {
     const selection = select(args, files);
     return selection.files.filter((path) =>
@@ -36,7 +42,7 @@ function entriesOf({ task, args }: Step, files: readonly RepositoryFile[]): read
   const definition = TASKS[task];
   const command = typeof definition === "object" ? definition.command : definition;
   const words = command?.match(/deno (?:test|run) [^&]*/g)?.join(" ").split(" ") ?? [];
-  const paths = words.filter((word) => /^\w+\//.test(word));
+  const paths = words.filter(isPath);
   return paths.length === 0 ? [] : select(paths, files).files;
 }
 
@@ -80,9 +86,27 @@ Deno.test("a new suite without a step is found, and so are the files of a remove
   }
 });
 
-Deno.test("every task that tests, simulates or compares belongs to a step", () => {
-  const tasks = Object.keys(TASKS).filter((name) => /^(?:test|sim|compare)\b/.test(name));
-  assertEquals(tasks.filter((name) => !STEPS.some(({ task }) => task === name)), []);
+Deno.test("every suite and every model belongs to a step", () => {
+  const commands = [
+    ...Object.keys(SUITES).map((name) => `test ${name}`),
+    ...MODELS.keys().map((name) => `sim ${name}`),
+  ];
+  const run = STEPS.map(({ task, args }) => `${task} ${args[0]}`);
+  // The tests of `tests/cluster/` run the campaigns that `history` repeats with other seeds.
+  assertEquals(commands.filter((command) => !run.includes(command)), ["test history"]);
+});
+
+Deno.test("every step names a task, and no suite has the name of a path", () => {
+  const names = new Set(FILES.map(({ path }) => path.split("/")[0]));
+  assertEquals(Object.keys(SUITES).filter((name) => names.has(name)), []);
+  const tasks = [...textOf(".ci/steps.sh").matchAll(/deno task (\S+)/g)].map(([, name]) => name!);
+  assertEquals(tasks.filter((name) => !(name in TASKS)), []);
+});
+
+Deno.test("a suite and a model get the arguments after their names", async () => {
+  const task = (...args: string[]) => succeed(Deno.execPath(), ["task", "-q", ...args]);
+  assertMatch(await task("test", "history", "--help"), /^Usage: deno task test history/m);
+  assertMatch(await task("sim", "mirror", "--seeds", "2"), /^2 seeds passed/m);
 });
 
 Deno.test("every step has its own name, and a known run, lane and tools", () => {

@@ -2,7 +2,9 @@
 // is listed with its version.
 
 import { assertEquals } from "@std/assert";
+import { existsSync } from "node:fs";
 import { REPOSITORY_ROOT, repositoryFiles } from "./repository.ts";
+import { SUITES } from "./suites.ts";
 
 interface Manifest {
   readonly tasks?: Readonly<Record<string, unknown>>;
@@ -71,6 +73,15 @@ Deno.test("every task that the documents name exists", async () => {
     [...text.matchAll(/(?:deno|deno@[\d.]+) task (\w[\w-]*)/g)]
       .filter((match) => !(match[1]! in tasks))
       .map((match) => `${path}: ${match[1]}`)
+  );
+  assertEquals(unknown, []);
+});
+
+Deno.test("every suite that the documents name exists", async () => {
+  const unknown = (await documents()).flatMap(({ path, text }) =>
+    [...text.matchAll(/deno task test ([a-z][a-z-]*)(?=[ `\n])/g)]
+      .filter(([, name]) => !(name! in SUITES) && !existsSync(new URL(name!, REPOSITORY_ROOT)))
+      .map(([, name]) => `${path}: ${name}`)
   );
   assertEquals(unknown, []);
 });

@@ -27,7 +27,7 @@ for (let seed = first; seed < first + count; seed++) {
   if (values["fail-fast"] && failed.size > 0) break;
 }
 for (const [rule, seeds] of failed) {
-  console.error(`${seeds.length} × ${rule}: deno task sim-mirror --seed ${seeds[0]} --seeds 1`);
+  console.error(`${seeds.length} × ${rule}: deno task sim mirror --seed ${seeds[0]} --seeds 1`);
 }
 if (failed.size > 0) Deno.exit(1);
 console.log(`${count} seeds passed`);

@@ -1,4 +1,4 @@
-// `deno task history --nemesis NAME --seconds N --seed S` runs a campaign. Without `--seconds` each
+// `deno task test history --nemesis NAME --seconds N --seed S` runs a campaign. Without `--seconds` each
 // fault happens once. Exit code 1: a guarantee was violated, the cluster did not recover, or too
 // few calls succeeded. The history is then saved to `history-NAME-SEED.jsonl`, for
 // `tests/history/check.ts`.
@@ -41,7 +41,7 @@ if (import.meta.main) {
   const options = readOptions();
   if (options === null) {
     print(
-      `Usage: deno task history [--nemesis ${Object.keys(NEMESES).join("|")}] [--seconds N] ` +
+      `Usage: deno task test history [--nemesis ${Object.keys(NEMESES).join("|")}] [--seconds N] ` +
         "[--seed N|random] [--transport tcp|quic]",
     );
     process.exitCode = 2;

@@ -1,4 +1,4 @@
-// `deno task test-locks`: processes compete for locks while the nemesis of `deno task history`
+// `deno task test locks`: processes compete for locks while the nemesis of `deno task test history`
 // strikes the cache's leader and holders are frozen for longer than their lease. Exit code 1 unless
 // Porcupine (`judge/`) accepts the real lock's history and rejects that of every mutant.
 

@@ -1,4 +1,4 @@
-// `deno task test-upgrade [--transport tcp]`: starts a cluster of the last release, and upgrades it
+// `deno task test upgrade [--transport tcp]`: starts a cluster of the last release, and upgrades it
 // to this checkout, process by process, under the load of streams, retention, groups, a cache and
 // jobs with steps. It goes back to the release, upgrades again and finalizes. Upgraded brokers use
 // the given transport between brokers. No call may fail, and nothing that was acknowledged may be

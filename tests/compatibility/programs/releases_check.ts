@@ -1,4 +1,4 @@
-// `deno task test-releases`: runs the conformance and interop tests, examples and generated
+// `deno task test releases`: runs the conformance and interop tests, examples and generated
 // handlers of the last release, taken from git, against today's servers, with that release's client
 // and with today's, and type-checks them. Rule: exactly the tests in `differences.ts` fail.
 

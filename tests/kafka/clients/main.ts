@@ -1,4 +1,4 @@
-// `deno task test-kafka [NAME...]`: third-party Kafka clients against three servers on default
+// `deno task test kafka-clients [NAME...]`: third-party Kafka clients against three servers on default
 // settings. Without a name, every check runs. Rule: each check has a cluster of its own.
 
 import { assertEquals } from "@std/assert";

@@ -1,4 +1,4 @@
-// `deno task compare-kafka [--seed N] [--seeds N] [--only STEP]`: sends the same seeded sequences
+// `deno task test kafka-oracle [--seed N] [--seeds N] [--only STEP]`: sends the same seeded sequences
 // of requests to Felix and to Apache Kafka, step by step. Rule: it fails on any difference in what
 // a client sees that `differences.ts` does not list.
 

@@ -1,5 +1,5 @@
 // The rules by which a backup ends at one moment (spec/backup.md §3.1), each as the source change
-// that removes it. A mutant that survives shows a gap in the model of `deno task sim-backup`.
+// that removes it. A mutant that survives shows a gap in the model of `deno task sim backup`.
 
 import type { Mutant } from "../mutant.ts";
 

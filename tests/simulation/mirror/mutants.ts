@@ -1,5 +1,5 @@
 // The rules of a stream mirror (spec/mirror.md §1), each as the source change that removes it. A
-// mutant that survives shows a gap in the model of `deno task sim-mirror`.
+// mutant that survives shows a gap in the model of `deno task sim mirror`.
 
 import type { Mutant } from "../mutant.ts";
 
