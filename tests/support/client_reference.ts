@@ -10,6 +10,7 @@ const RULES = "[Exact rules](../rules.md) has the rare cases that span several m
 
 /** A page's file, title and guide, and a pattern for `SOURCE NAME`. The first match counts. */
 const TOPICS: readonly (readonly [page: string, title: string, guide: string, RegExp])[] = [
+  ["testing", "Testing", "getting-started", /^(cli|client\/jobs\/test_job)\//],
   [
     "steps",
     "Handlers and steps",
@@ -26,7 +27,6 @@ const TOPICS: readonly (readonly [page: string, title: string, guide: string, Re
   ],
   ["caches", "Caches, counters and locks", "caches", /^client\/(cache\/|typed\/cache)/],
   ["adapters", "Adapters", "adapters", /^client\/adapters\//],
-  ["testing", "Testing", "getting-started", /^testing\//],
   ["errors", "Errors", "client", /^client\/errors\//],
   ["admin", "The admin client", "cluster", /^client\/admin\//],
   ["client", "Connections, tokens and inspection", "client", /^client\//],
@@ -72,7 +72,7 @@ export function referencePages(): Map<string, string> {
 function exportedSymbols(): Exported[] {
   const { exports } = JSON.parse(Deno.readTextFileSync(`${ROOT}client/deno.json`));
   const entries = Object.entries<string>({ ...exports, "./testing": "../testing.ts" })
-    .filter(([name]) => name !== "./internal" && name !== "./cli")
+    .filter(([name]) => name !== "./internal")
     .map(([name, file]) => [name, new URL(`client/${file}`, REPOSITORY_ROOT).pathname] as const);
   const options = { noLib: true, types: [], moduleResolution: ts.ModuleResolutionKind.Bundler };
   const program = ts.createProgram(entries.map(([, file]) => file), options);
