@@ -1,5 +1,5 @@
-// Dispatches each subcommand of `felix` to the package that implements it. Rule: packages are loaded
-// on demand, so `felix log` does not load the client, and `felix pub` loads no server.
+// Dispatches each subcommand of `felix` to the package that implements it. Rule: packages are
+// loaded on demand, so `felix log` does not load the client, and `felix pub` loads no server.
 
 import process from "node:process";
 import manifest from "./deno.json" with { type: "json" };

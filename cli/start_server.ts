@@ -24,7 +24,7 @@ function memoryVariables(name: ServerName): Record<string, string> {
 /** Runs a server in the caller's directory, and resolves to its exit code. */
 export async function runServer(name: ServerName, args: readonly string[]): Promise<number> {
   const { flags, source } = SERVERS[name];
-  // The server stops when this pipe closes, so it releases its ports even if this process is killed.
+  // The server stops when this pipe closes, which it does even if this process is killed.
   const hasPipe = !Deno.env.has("FELIX_STOP_WITH_STDIN");
   const child = new Deno.Command(Deno.execPath(), {
     args: ["run", `--config=${pathOf("deno.json")}`, ...flags, pathOf(source), ...args],

@@ -235,8 +235,8 @@ Deno.test("the packages pass publint and arethetypeswrong", async () => {
     // Both builds share one set of declarations, so that their types are the same types. That is
     // wrong only for a default import, and nothing is exported as a default.
     ...["--ignore-rules", "false-cjs"],
-    // These have no CommonJS build: the CLI runs only in Deno, and the other is for `--import`.
-    ...["--exclude-entrypoints", "./cli", "./bullmq/register", "./client/bullmq/register"],
+    // These have no CommonJS build, because they are for `--import`.
+    ...["--exclude-entrypoints", "./bullmq/register", "./client/bullmq/register"],
   ];
   for (const tarball of [CLIENT_TARBALL, `${ROOT}dist/felix-${VERSION}.tgz`]) {
     await run("npx", ["publint", "run", tarball], folder.path);

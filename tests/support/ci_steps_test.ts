@@ -105,7 +105,7 @@ Deno.test("every step names a task, and no suite has the name of a path", () => 
 
 Deno.test("a suite and a model get the arguments after their names", async () => {
   const task = (...args: string[]) => succeed(Deno.execPath(), ["task", "-q", ...args]);
-  assertMatch(await task("test", "history", "--help"), /^Usage: deno task test history/m);
+  assertMatch(await task("test", "plain", "--filter", "vector"), /^ok \| .* filtered out/m);
   assertMatch(await task("sim", "mirror", "--seeds", "2"), /^2 seeds passed/m);
 });
 

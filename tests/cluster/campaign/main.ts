@@ -1,6 +1,6 @@
-// `deno task test history --nemesis NAME --seconds N --seed S` runs a campaign. Without `--seconds` each
-// fault happens once. Exit code 1: a guarantee was violated, the cluster did not recover, or too
-// few calls succeeded. The history is then saved to `history-NAME-SEED.jsonl`, for
+// `deno task test history --nemesis NAME --seconds N --seed S` runs a campaign. Without `--seconds`
+// each fault happens once. Exit code 1: a guarantee was violated, the cluster did not recover, or
+// too few calls succeeded. The history is then saved to `history-NAME-SEED.jsonl`, for
 // `tests/history/check.ts`.
 
 import process from "node:process";

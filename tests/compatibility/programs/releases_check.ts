@@ -42,7 +42,11 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
   await takeFastCheck(release, tree);
-  if (!hasOwnClient) return;
+  if (!hasOwnClient) {
+    // The release's fixtures import the command from where it was then.
+    await run(tree, `sed -i 's#/client/cli/#/cli/#' tests/support/*.ts`);
+    return;
+  }
   await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);

@@ -1,5 +1,5 @@
-// `deno task test kafka-clients [NAME...]`: third-party Kafka clients against three servers on default
-// settings. Without a name, every check runs. Rule: each check has a cluster of its own.
+// `deno task test kafka-clients [NAME...]`: third-party Kafka clients against three servers on
+// default settings. Without a name, every check runs. Rule: each check has a cluster of its own.
 
 import { assertEquals } from "@std/assert";
 import { checkConnect } from "./connect.ts";

@@ -1,6 +1,6 @@
-// `deno task test kafka-oracle [--seed N] [--seeds N] [--only STEP]`: sends the same seeded sequences
-// of requests to Felix and to Apache Kafka, step by step. Rule: it fails on any difference in what
-// a client sees that `differences.ts` does not list.
+// `deno task test kafka-oracle [--seed N] [--seeds N] [--only STEP]`: sends the same seeded
+// sequences of requests to Felix and to Apache Kafka, step by step. Rule: it fails on any
+// difference in what a client sees that `differences.ts` does not list.
 
 import { parseArgs } from "node:util";
 import { Random } from "../../simulation/random.ts";
