@@ -94,7 +94,7 @@ Deno.test("only entry points may use console", () => {
     "broker/server/a.ts:1: console.log outside an entry point",
   ]);
   assertEquals(check(lint, "broker/server/a.ts", "// console.log(1)\n"), []);
-  for (const path of ["broker/main.ts", "client/cli/a.ts", "examples/a.ts", "tests/bench/a.ts"]) {
+  for (const path of ["broker/main.ts", "cli/a.ts", "examples/a.ts", "tests/bench/a.ts"]) {
     assertEquals(check(lint, path, text), []);
   }
 });

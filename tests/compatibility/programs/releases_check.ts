@@ -1,4 +1,4 @@
-// `deno task test-releases`: runs the conformance and interop tests, examples and generated
+// `deno task test releases`: runs the conformance and interop tests, examples and generated
 // handlers of the last release, taken from git, against today's servers, with that release's client
 // and with today's, and type-checks them. Rule: exactly the tests in `differences.ts` fail.
 
@@ -42,7 +42,11 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
   await takeFastCheck(release, tree);
-  if (!hasOwnClient) return;
+  if (!hasOwnClient) {
+    // The release's fixtures import the command from where it was then.
+    await run(tree, `sed -i 's#/client/cli/#/cli/#' tests/support/*.ts`);
+    return;
+  }
   await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);

@@ -1,0 +1,32 @@
+// Runs a command line: prints results and errors through the host, and returns the exit code.
+
+import { blameOldDeno } from "@felix/service/internal";
+import { Call } from "./call.ts";
+import { parseCommandLine } from "./command_line.ts";
+import { COMMANDS } from "./commands.ts";
+import { exitCodeOf } from "./exit_code.ts";
+import { helpText } from "./output/help.ts";
+import type { CommandHost } from "./host.ts";
+import { jsonLine } from "./output/text.ts";
+import { visible } from "./output/visible_text.ts";
+
+/** Runs `felix ARGS` and resolves to the exit code. */
+export async function runCommand(
+  host: CommandHost,
+  args: readonly string[],
+): Promise<number> {
+  try {
+    const parsed = parseCommandLine(COMMANDS, args);
+    if ("help" in parsed) host.out(helpText(COMMANDS, parsed.help));
+    else await parsed.command.run(new Call(host, parsed.args, parsed.flags));
+    return 0;
+  } catch (error) {
+    const exit = exitCodeOf(error);
+    if (exit === 0) return exit;
+    const message = blameOldDeno(error) ?? (error instanceof Error ? error.message : String(error));
+    // Check the raw arguments: parsing them may be what failed.
+    const isForScripts = args.includes("--json");
+    host.err(isForScripts ? jsonLine({ error: message, exit }) : `felix: ${visible(message)}\n`);
+    return exit;
+  }
+}
