@@ -22,11 +22,16 @@ crash_tests=(tests/simulation/{storage,raft/journal_test.ts})
 # The gate runs these, so `scenarios` need not.
 found_faults=(tests/simulation/{service,maintenance,failed_seeds_test.ts})
 
+# The last Deno that has `publish` built in. Later ones download a program for it, and so would make
+# the run depend on a version that is not pinned.
+publishing_deno=(npx --yes deno@2.9.9)
+
 # A failure in this lane ends the run.
 step format gate first - deno fmt --check
 step lint gate first - deno lint
 
 step check gate check - deno task check
+step jsr gate check npm "${publishing_deno[@]}" publish --dry-run --allow-dirty --quiet --no-check
 step readme gate check npm deno task test readme
 step readme-runtimes full check npm deno task test readme --all-runtimes
 step bench-types full check - deno check --config tests/bench/bench.json tests/bench
@@ -43,7 +48,7 @@ step installed full main npm,postgres deno task test installed
 step releases full main npm,python,nats-server,redis-server,bundles deno task test releases
 step recipes full main npm deno task test recipes
 step medusa full main npm,postgres,redis-server deno task test medusa
-step release full main npm deno task release --dry-run
+step release full main npm "${publishing_deno[@]}" task release --dry-run
 step staged full main npm deno task test staged
 step workflows full main actionlint actionlint
 step latest-tools nightly main npm env TEST_LATEST=1 deno task test installed --filter "the newest"

@@ -204,7 +204,7 @@ test("every method of a handle is a row, or sends no request of its own", async 
 });
 
 test("a write that one shard applied and another refused is not reported as refused", async () => {
-  const types = ["deno.job_add", "deno.schedule_put", "deno.schedule_delete"] as const;
+  const types = ["deno.job_add", "deno.schedule_upsert", "deno.schedule_delete"] as const;
   const script = on([...types, "deno.queue_drain", "group_delete"], (stream, message) => {
     if (script.seen > 1) return stream.refuse("limit_exceeded", "fatal");
     const { request_id } = message;

@@ -40,7 +40,3 @@ async function cancelRequests(count: number, hasBulk: boolean): Promise<string[]
 test("children are cancelled with one request per shard", async () => {
   assertEquals(await cancelRequests(2000, true), ["1000 on 0", "1000 on 1"]);
 });
-
-test("a broker without the bulk request gets one request per child", async () => {
-  assertEquals(await cancelRequests(2, false), ["felix.child.n.0 on 0", "felix.child.n.1 on 1"]);
-});

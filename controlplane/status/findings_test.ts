@@ -220,7 +220,7 @@ Deno.test("one replica on three machines is a warning that names the update", ()
 Deno.test("one replica in a cluster that does not replicate names the fleet feature", async () => {
   const { api, manager, viewer } = await placedApi(BASELINE_FEATURES);
   const node = { node_id: "n3", advertise_addr: "10.0.0.3:5001", region: "local" };
-  await api.ask("POST /v1/nodes", manager, node);
+  await api.ask("POST /v1/nodes", manager, { ...node, features: BASELINE_FEATURES });
   const key = { tenant_id: "t1", namespace: "ns", stream: "a" };
   await api.store.write({ op: "patch_stream", key, patch: { replication_factor: 3 } });
   const items: Finding[] = (await api.ask("GET /v1/fleet/findings", viewer)).body.items;

@@ -41,7 +41,11 @@ if (!await isCurrent()) {
   const start = new Date();
   await rm(STAMP, { force: true });
   await rm(BUNDLES, { recursive: true, force: true });
-  await Promise.all([writeBundles(ROOT, BUNDLES), writeClient(ROOT, CLIENT)]);
+  // The client is built beside the bundles, because `writeBundles` rewrites every script of those.
+  const client = join(DIST, "client");
+  await rm(client, { recursive: true, force: true });
+  await Promise.all([writeBundles(ROOT, BUNDLES), writeClient(ROOT, client)]);
+  await Deno.rename(client, CLIENT);
   await writeTestingEntry(ROOT, BUNDLES);
   await Deno.writeTextFile(STAMP, "");
   await Deno.utime(STAMP, start, start);
@@ -50,7 +54,7 @@ if (!Deno.args.includes("--bundles")) {
   const made = await Promise.all([
     packCommand(ROOT, DIST),
     packClient(ROOT, DIST, CLIENT),
-    packLibrary(ROOT, DIST, "transport"),
+    packLibrary(ROOT, DIST, "transport", ["@matrixai/quic", "@peculiar/x509", "reflect-metadata"]),
     packLibrary(ROOT, DIST, "wire"),
   ]);
   for (const path of made) console.log(path);

@@ -11,9 +11,14 @@ interface Manifest {
   readonly version: string;
   readonly license?: string;
   readonly engines?: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly scripts?: Readonly<Record<string, string>>;
+}
+
+/** The fields of a library's `deno.json` that this module reads. */
+interface Library extends Manifest {
+  readonly name: string;
+  readonly exports: Readonly<Record<string, string>>;
 }
 
 async function readJson<Content>(path: string): Promise<Content> {
@@ -87,18 +92,38 @@ export async function packClient(root: string, dist: string, built: string): Pro
   });
 }
 
-/** Packs a workspace package as a library. */
-export async function packLibrary(root: string, dist: string, library: string): Promise<string> {
-  const { version } = await readJson<Manifest>(join(root, library, "deno.json"));
+/** Packs a workspace package as a library, which needs the npm packages `dependencies`. */
+export async function packLibrary(
+  root: string,
+  dist: string,
+  library: string,
+  dependencies: readonly string[] = [],
+): Promise<string> {
+  const source = join(root, library);
+  const { name, version, license, exports } = await readJson<Library>(join(source, "deno.json"));
+  const { imports } = await readJson<{ imports: Record<string, string> }>(join(root, "deno.json"));
+  const conditionsOf = (path: string) => ({
+    types: path.replace(/ts$/, "d.ts"),
+    default: path.replace(/ts$/, "js"),
+  });
+  const manifest = {
+    name,
+    version,
+    license,
+    type: "module",
+    main: "./mod.js",
+    types: "./mod.d.ts",
+    exports: Object.fromEntries(
+      Object.entries(exports).map(([entry, path]) => [entry, conditionsOf(path)]),
+    ),
+    dependencies: Object.fromEntries(
+      dependencies.map((each) => [each, imports[each]!.slice(`npm:${each}@`.length)]),
+    ),
+  };
   return await pack(join(dist, `felix-${library}-${version}.tgz`), async (folder) => {
-    await writeLibrary(root, library, folder);
+    await writeLibrary(source, Object.values(exports), folder);
     await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
-    const path = join(folder, "package.json");
-    const manifest = await readJson<Manifest>(path);
-    // Pin dependencies to the tested versions.
-    const packages = Object.entries(manifest.dependencies ?? {})
-      .map(([name, range]) => [name, range.replace(/^\^/, "")]);
-    const dependencies = Object.fromEntries(packages);
-    await Deno.writeTextFile(path, JSON.stringify({ ...manifest, dependencies }, null, 2));
+    await Deno.copyFile(join(source, "README.md"), join(folder, "README.md"));
+    await Deno.writeTextFile(join(folder, "package.json"), JSON.stringify(manifest, null, 2));
   });
 }

@@ -8,7 +8,7 @@ import { run } from "./run.ts";
 /** Matches type imports and interfaces, which are valid declarations unchanged. */
 const TYPES =
   /^import (?:type .*client";|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
-/** Hand-written declarations: `deno transpile --declaration` fails on imports of `node:*`. */
+/** Written by hand, because the compiler would declare the whole client a second time. */
 const VALUES = `/** The broker did not start; the message has its log. */
 export declare class TestBrokerError extends Error {
   readonly code: "broker_not_started";

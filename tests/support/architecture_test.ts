@@ -27,7 +27,7 @@ const allowed: [string, string][] = [
   ["wire/a_test.ts", "../tests/support/vectors.ts"],
   ["transport/a.ts", "@peculiar/x509"],
   ["transport/quiche/a.ts", "node:dgram"],
-  ["transport/quiche/a.ts", "@matrixai/quic/native"],
+  ["transport/quiche/a.ts", "@matrixai/quic/native/index.js"],
   ["broker/server/a.ts", "@felix/wire"],
   ["broker/server/a.ts", "../core/mod.ts"],
   ["broker/config/a.ts", "yaml"],

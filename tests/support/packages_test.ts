@@ -27,7 +27,7 @@ const { imports } = JSON.parse(
   await Deno.readTextFile(new URL("deno.json", REPOSITORY_ROOT)),
 ) as { imports: Record<string, string> };
 const CERTIFICATES = [imports["@peculiar/x509"]!, imports["reflect-metadata"]!];
-const QUICHE = [imports["@matrixai/quic/native"]!];
+const QUICHE = [imports["@matrixai/quic/native/index.js"]!];
 
 const expected: [string, string[]][] = [
   ["client/mod.ts", []],

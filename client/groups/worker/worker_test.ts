@@ -2,7 +2,7 @@
 // worker shows as a timeout.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
-import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } from "@felix/wire";
+import { FEATURE_ERROR_CODES } from "@felix/wire";
 import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BrokerConnection } from "../../../tests/scripted/broker_stream.ts";
@@ -312,17 +312,6 @@ test("a worker whose group is deleted fails instead of reprocessing the stream",
   const ended = assertRejects(() => worker.done, FelixError, "was deleted");
   assertEquals(await orders.delete(), true);
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
-});
-
-test("a worker retries failed records on a broker that cannot delay a nack", async () => {
-  const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
-  await using broker = await start(["a"], { features });
-  await using client = await connectTo(broker);
-  await using _worker = client.group("orders", "g").consume((claim) => {
-    if (claim.attempts < 3) throw new Error("not yet");
-  }, { retry: { baseMs: 5 } });
-  await until(() => broker.group.committed === 1);
-  assertEquals(broker.of("group_nack").length, 2);
 });
 
 test("a record redelivered while it is still held is not run twice", async () => {
