@@ -90,29 +90,16 @@ Deno.test("every example parses, and a flag has the same type in all commands", 
   }
 });
 
-/** Spellings that scripts may use, with the command that each one runs. */
+/** Upstream's spellings and others that users type, with the command that each one runs. */
 const ALIASES = {
-  "stream get": "stream show",
-  "tenant get": "tenant show",
-  "namespace get": "namespace show",
   "group ls": "group list",
   "group describe": "group show",
   "group rm": "group delete",
   "group dead-letters ls": "group dead-letters list",
   "group dead-letters add": "group dead-letters create",
   "group dead-letters discard": "group dead-letters delete",
-  "job add": "job create",
-  "shard inspect": "shard show",
   "rbac policy add": "rbac policy create",
-  "rbac policy remove": "rbac policy delete",
   "rbac grouping add": "rbac grouping create",
-  "rbac grouping remove": "rbac grouping delete",
-  "key stage": "key create",
-  "key retire": "key delete",
-  "issuer put": "issuer create",
-  "setting set": "setting update",
-  "bridge add": "bridge create",
-  "bridge remove": "bridge delete",
   "context add": "context create",
   "context ls": "context list",
   "context rm": "context delete",

@@ -88,7 +88,6 @@ function tableOf(rows: readonly object[]): string[] {
 
 export const INSPECT_COMMAND: Command = {
   name: "shard show",
-  aliases: ["shard inspect"],
   takes: "SHARD",
   summary: "show each broker's view of a shard, with its replicas and subscribers",
   flags: { cache: { summary: "SHARD belongs to a cache" } },

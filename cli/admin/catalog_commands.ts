@@ -43,7 +43,6 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
   }),
   showing({
     name: "stream show",
-    aliases: ["stream get"],
     takes: "STREAM",
     summary: "show a stream's settings, and in a cluster its size and write rate",
     examples: ["stream show orders"],

@@ -19,7 +19,6 @@ export const SETTING_COMMANDS: readonly Command[] = [
   }),
   showing({
     name: "setting update",
-    aliases: ["setting set"],
     takes: "SETTING VALUE",
     summary: "change a setting for the whole cluster, without a restart",
     examples: ["setting update max_concurrent_shard_moves 4"],
@@ -45,7 +44,6 @@ export const SETTING_COMMANDS: readonly Command[] = [
   }),
   doing({
     name: "bridge create",
-    aliases: ["bridge add"],
     takes: "SOURCE DESTINATION",
     summary: "let streams of one region be placed on brokers of another",
     examples: ["bridge create eu-west eu-north"],
@@ -54,7 +52,6 @@ export const SETTING_COMMANDS: readonly Command[] = [
   }),
   doing({
     name: "bridge delete",
-    aliases: ["bridge remove"],
     takes: "SOURCE DESTINATION",
     summary: "remove a bridge; shards that used it move back",
     examples: ["bridge delete eu-west eu-north"],

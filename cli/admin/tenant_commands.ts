@@ -27,7 +27,6 @@ const TENANT_COMMANDS: readonly Command[] = [
   }),
   showing({
     name: "tenant show",
-    aliases: ["tenant get"],
     takes: "TENANT",
     summary: "show a tenant",
     examples: ["tenant show acme"],
@@ -63,7 +62,6 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
   }),
   showing({
     name: "namespace show",
-    aliases: ["namespace get"],
     takes: "NAMESPACE",
     summary: "show a namespace",
     examples: ["namespace show default"],

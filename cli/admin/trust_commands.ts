@@ -41,7 +41,6 @@ const KEY_COMMANDS: readonly Command[] = [
   }),
   showing({
     name: "key create",
-    aliases: ["key stage"],
     summary: "publish a new key that does not sign yet",
     examples: ["key create"],
     show: (admin) => admin.keys.stage(),
@@ -56,7 +55,6 @@ const KEY_COMMANDS: readonly Command[] = [
   }),
   doing({
     name: "key delete",
-    aliases: ["key retire"],
     takes: "KEY",
     summary: "remove a key that does not sign",
     examples: ["key delete k1 --yes"],
@@ -81,7 +79,7 @@ const ISSUER_COMMANDS: readonly Command[] = [
   }),
   doing({
     name: "issuer create",
-    aliases: ["issuer put", "issuer update"],
+    aliases: ["issuer update"],
     takes: "ISSUER",
     summary: "add a trusted identity provider, or replace its settings",
     flags: ISSUER_FLAGS,

@@ -302,7 +302,6 @@ async function retry(call: Call): Promise<void> {
 export const JOB_COMMANDS: readonly Command[] = [
   {
     name: "job create",
-    aliases: ["job add"],
     takes: "QUEUE [DATA]",
     summary: "add DATA, or all of stdin, as a job and print its id",
     flags: {

@@ -11,12 +11,12 @@ async function catalog(felix: Felix): Promise<void> {
   assertEquals(await done(felix, "tenant list"), "TENANT  NAME\nt1      t1\n");
   await done(felix, "tenant create acme --display-name Acme");
   assertEquals(
-    await done(felix, "tenant get acme --json"),
+    await done(felix, "tenant show acme --json"),
     '{"display_name":"Acme","tenant":"acme"}\n',
   );
   assertStringIncludes(await fails(felix, 2, "tenant delete acme"), "--yes");
   assertEquals(await done(felix, "tenant delete acme --yes"), "deleted acme\n");
-  await fails(felix, 5, "tenant get acme");
+  await fails(felix, 5, "tenant show acme");
   await done(felix, "namespace create default");
   const created = await felix("stream create orders --shards 2 --durable no --max-age-seconds 60");
   assertEquals([created.code, created.err], [
@@ -50,15 +50,15 @@ async function cluster(felix: Felix, plane: LocalControlPlane): Promise<void> {
   await fails(felix, 2, "shard move orders broker-1");
   assertEquals(await done(felix, "placement pause"), "paused\n");
   assertMatch(await done(felix, "placement moves"), /^SHARD/);
-  await done(felix, "issuer put https://id.example --audiences felix");
+  await done(felix, "issuer create https://id.example --audiences felix");
   assertMatch(await done(felix, "issuer list"), /\nhttps:\/\/id.example +felix +-\n/);
-  const { kid } = JSON.parse(await done(felix, "key stage --json"));
+  const { kid } = JSON.parse(await done(felix, "key create --json"));
   await done(felix, `key activate ${kid}`);
   assertStringIncludes(await done(felix, "key list"), `${kid}  yes`);
   await done(felix, "rbac policy add role:app stream.publish stream:t1/default/*");
   await done(felix, "rbac grouping add ann role:app");
   assertStringIncludes(await done(felix, "rbac grouping list"), "ann");
-  await fails(felix, 5, "rbac grouping remove bob role:app");
+  await fails(felix, 5, "rbac grouping delete bob role:app");
   await fails(felix, 4, "token refresh .felix/controlplane/operator.token");
   assertMatch(await done(felix, "feature finalize jump_hash --dry-run"), /\nlacking +broker-1\n/);
   const refusal = await fails(felix, 4, "feature finalize jump_hash --yes");

@@ -33,7 +33,7 @@ Deno.test("a backup under load and through a failover restores into another clus
   const credentials = `${machines.folder}/app.credentials.json`;
   await machines.launch([1, 2, 3]);
   await felix("stream create orders");
-  await felix("setting set max_concurrent_shard_moves 2");
+  await felix("setting update max_concurrent_shard_moves 2");
   await felix(`credential create app --allow 'stream.manage,stream.publish,stream.subscribe:*' \\
     --allow 'cache.manage,cache.read,cache.write:*'`);
 

@@ -49,8 +49,8 @@ Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once
   });
   await felix("stream create orders");
   await felix("pub orders alone");
-  await felix("setting set max_concurrent_shard_moves 2");
-  await felix("bridge add east west");
+  await felix("setting update max_concurrent_shard_moves 2");
+  await felix("bridge create east west");
   const withoutData = "felix server machines/1/prod/node-1 --data empty";
   await assertRejects(() => shell.type(withoutData), Error, "the cluster has started before");
   await assertRejects(() => shell.type("felix server original"), Error, "running already");
@@ -74,7 +74,7 @@ Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once
   assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);
   assertMatch(await felix("setting reset max_concurrent_shard_moves"), /stored +no/);
   assertMatch(await felix("bridge list"), /east +west/);
-  await felix("bridge remove east west");
+  await felix("bridge delete east west");
 
   await machines.kill(1);
   await machines.install(1, "original");

@@ -1,18 +1,19 @@
-// Settings, commands, flags and metrics of the last release: `released/*/names.txt` has one name
-// per line, followed by its keys, flags or type.
+// Settings, commands, flags and metrics of the last release: `released/COMMIT/names.txt` has one
+// name per line, followed by its keys, flags or type.
 
 import { assertEquals } from "@std/assert";
+import { lastRelease } from "./checkout.ts";
 import { todaysNames } from "./names.ts";
 
-Deno.test("every released setting, command, flag and metric still exists", async () => {
-  const folder = new URL("released/", import.meta.url);
-  const released = [...Deno.readDirSync(folder)].filter(({ isDirectory }) => isDirectory)
-    .map(({ name }) => Deno.readTextFileSync(new URL(`${name}/names.txt`, folder))).join("");
+Deno.test("a released name still exists, or the upgrade notes name its successor", async () => {
+  const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
+  const notes = read("../../docs/upgrades.md");
   const today = await todaysNames();
-  const missing = released.trim().split("\n").filter((line) => {
-    const [name, words] = line.split(":");
-    return words!.split(" ").some((word) => word !== "" && !today.get(name!)?.has(word)) ||
-      !today.has(name!);
+  const missing = read(`released/${lastRelease()}/names.txt`).trim().split("\n").filter((line) => {
+    const [, name = "", words = ""] = /^([^:]*):(.*)$/.exec(line)!;
+    const successor = notes.split(`| \`${name}\` | \``)[1]?.split("`")[0];
+    const found = today.get(name) ?? today.get(successor ?? name);
+    return found === undefined || words.split(" ").some((word) => word !== "" && !found.has(word));
   });
   assertEquals(missing, []);
 });

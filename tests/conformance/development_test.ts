@@ -184,7 +184,7 @@ testWithPermissions("what the command line creates in dev survives a restart", a
     await shell.type("felix stream create orders; felix cache create users --shards 2");
     assertEquals(await shell.type("felix pub orders kept"), "0\n");
     assertMatch(await shell.type("felix cluster status"), /^A single development broker/);
-    await shell.type("felix queue create sms --shards 2; felix job add sms 1");
+    await shell.type("felix queue create sms --shards 2; felix job create sms 1");
     assertMatch(await shell.type("felix queue show sms"), /^waiting +1$[^]*^group +workers$/m);
     await shell.type("felix queue delete sms --yes");
   });

@@ -94,9 +94,9 @@ async function clients(broker: DevBroker, namespace: string): Promise<void> {
     Error,
     "not a shard index",
   );
-  const output = await done(felixAt(broker), `shard inspect ${namespace}/events/0`);
+  const output = await done(felixAt(broker), `shard show ${namespace}/events/0`);
   assertMatch(output, /leader +- +1 +1 +serving\n\nSUBSCRIBER.*\n.*127\.0\.0\.1:\d+ +0 +0\//);
-  await fails(felixAt(broker), 5, "shard inspect nothing/0");
+  await fails(felixAt(broker), 5, "shard show nothing/0");
 }
 
 for (const durable of [false, true]) {
@@ -128,7 +128,7 @@ testWithPermissions("inspection: the client reads a broker's traffic and health"
 
 testWithPermissions("inspection: exactly one of several workers serves a shard", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });
-  const output = await done(felixAt(broker), "shard inspect events/0");
+  const output = await done(felixAt(broker), "shard show events/0");
   assertMatch(output, /worker-\d +leader .*serving/);
   assertMatch(output, /worker-\d +none .*not_assigned_here/);
 });

@@ -136,11 +136,11 @@ testWithPermissions("the felix job, queue and schedule commands work", async () 
   const felix = felixAt(broker);
   const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
 
-  assertEquals(await done(felix, 'job add events {"n":1} --attempts 1'), "0@0\n");
-  assertEquals(await done(felix, "job add events --id x --at 2100-01-01T00:00Z", "2"), "x\n");
-  assertMatch(await done(felix, "job add events 3 --id x"), /^x\t\(exists/);
-  assertMatch(await fails(felix, 2, "job add events hello"), /--raw/);
-  await fails(felix, 2, "job add events 1 --at 5");
+  assertEquals(await done(felix, 'job create events {"n":1} --attempts 1'), "0@0\n");
+  assertEquals(await done(felix, "job create events --id x --at 2100-01-01T00:00Z", "2"), "x\n");
+  assertMatch(await done(felix, "job create events 3 --id x"), /^x\t\(exists/);
+  assertMatch(await fails(felix, 2, "job create events hello"), /--raw/);
+  await fails(felix, 2, "job create events 1 --at 5");
   await fails(felix, 2, "job list events --state gone");
   assertEquals(
     await done(felix, "job list events"),

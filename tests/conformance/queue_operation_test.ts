@@ -156,8 +156,10 @@ testWithPermissions("the CLI lists, drains and promotes jobs, and shows job deta
   const felix = felixAt(broker);
   const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
 
-  for (const id of ["a", "b"]) await done(felix, `job add events 1 --id ${id}`);
-  for (const id of ["c", "d"]) await done(felix, `job add events 1 --id ${id} --delay-ms 900000`);
+  for (const id of ["a", "b"]) await done(felix, `job create events 1 --id ${id}`);
+  for (const id of ["c", "d"]) {
+    await done(felix, `job create events 1 --id ${id} --delay-ms 900000`);
+  }
   assertEquals(
     await done(felix, "queue list"),
     "QUEUE   GROUP    WAITING  ACTIVE  RETRYING  PARKED  DELAYED  DEAD\n" +
