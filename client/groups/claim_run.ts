@@ -30,7 +30,7 @@ export class ClaimRun implements Run {
     return offset < this.records[this.#at]!.offset;
   }
 
-  /** Lets no further follower start, because a settlement frees the lane. */
+  /** Lets no further follower start, because a settlement frees the subqueue. */
   stop(): void {
     this.#hasEnded = true;
   }

@@ -1,5 +1,5 @@
 // Finds high-priority jobs behind a large backlog (spec/jobs.md §4). The main scan loads jobs from
-// the log into in-memory queues by key (lanes), and pauses when those are full. The lookahead reads
+// the log into subqueues by key, and pauses when those are full. The lookahead reads
 // on from there. Each level of priorities has its own cursor and quota, so a backlog cannot hide a
 // higher level. A job is queued (placed) only after all earlier waiting jobs with the same key.
 // Does no I/O.
@@ -11,17 +11,17 @@ const WIDE_SHARE = 0.1;
 /** Bits of the Bloom filter: 4 MiB, and 0.5 % false positives at two million keys. */
 const FILTER_BITS = 2 ** 25;
 
-export interface LaneJob {
+export interface SubqueueJob {
   readonly offset: number;
   /**
-   * The id of the job's in-memory queue. It is the key's hash, or a negative number if the job has
+   * The id of the job's subqueue. It is the key's hash, or a negative number if the job has
    * no key or the group ignores keys.
    */
-  readonly lane: number;
+  readonly subqueue: number;
   readonly priority: number;
 }
 
-interface Entry extends LaneJob {
+interface Entry extends SubqueueJob {
   /**
    * `blocked`: the job is held back, because an earlier job with the same key may not be queued
    * yet. `placed`: the job is queued. `taken`: the job has left its queue and no longer counts
@@ -42,11 +42,11 @@ interface Level {
   isPaused: boolean;
 }
 
-/** The operations that a `Lookahead` needs from the group's job queues (`Lanes`). */
-export interface LaneTarget {
+/** The operations that a `Lookahead` needs from the group's `Subqueues`. */
+export interface SubqueueTarget {
   /** The main scan's position: all waiting jobs below this offset are queued. */
   scanned(): number;
-  enqueue(job: LaneJob): void;
+  enqueue(job: SubqueueJob): void;
 }
 
 /**
@@ -57,14 +57,14 @@ export interface OrderCheck {
   /** The log offset at which the search for older jobs with the same keys stops. */
   readonly end: number;
   /** Checks one waiting job against the held-back jobs. Call it in ascending offset order. */
-  visit(job: LaneJob): void;
+  visit(job: SubqueueJob): void;
   /** Ends the search for older jobs with the same keys, once all jobs below `end` are visited. */
   finish(): void;
 }
 
 /** Finds one group's high-priority jobs in the part of the log that it has not loaded yet. */
 export class Lookahead {
-  readonly #lanes: LaneTarget;
+  readonly #subqueues: SubqueueTarget;
   readonly #quota: number;
   /** By `levelOf`. Only the priorities 1 to 7 have a level until `widen` is called. */
   readonly #levels = new Map<number, Level>();
@@ -82,8 +82,8 @@ export class Lookahead {
   #front = 0;
 
   /** `quota`: maximum waiting jobs to load ahead of the scan, for each priority up to 7. */
-  constructor(lanes: LaneTarget, quota: number) {
-    this.#lanes = lanes;
+  constructor(subqueues: SubqueueTarget, quota: number) {
+    this.#subqueues = subqueues;
     this.#quota = quota;
     this.#addLevels(1, NARROW_PRIORITIES - 1);
   }
@@ -93,7 +93,9 @@ export class Lookahead {
     return this.#entries.size;
   }
 
-  /** Looks for all priorities from now on, since the backlog that fills the lanes may have any. */
+  /**
+   * Looks for all priorities from now on, since the backlog that fills the subqueues may have any.
+   */
   widen(): void {
     if (!this.#levels.has(0)) this.#addLevels(levelOf(-MAX_PRIORITY), levelOf(MAX_PRIORITY));
   }
@@ -107,7 +109,7 @@ export class Lookahead {
     for (const { cursor, isPaused } of this.#levels.values()) {
       if (!isPaused) lowest = Math.min(lowest, cursor);
     }
-    return Math.max(lowest, this.#lanes.scanned());
+    return Math.max(lowest, this.#subqueues.scanned());
   }
 
   /**
@@ -122,10 +124,10 @@ export class Lookahead {
    * Loads the high-priority jobs among `jobs`, which must be all waiting jobs in [from, to). `from`
    * must come from `cursor`.
    */
-  read(from: number, to: number, jobs: readonly LaneJob[]): void {
+  read(from: number, to: number, jobs: readonly SubqueueJob[]): void {
     // Skip any priority whose cursor is below `from`, which happens if it was unpaused during the
     // caller's read. Advancing that cursor would miss the jobs in between.
-    const scanned = this.#lanes.scanned();
+    const scanned = this.#subqueues.scanned();
     const reading = new Set(
       this.#levels.values().filter(({ cursor }) => Math.max(cursor, scanned) >= from),
     );
@@ -135,8 +137,8 @@ export class Lookahead {
       if (level && reading.has(level) && !level.isPaused && job.offset >= level.cursor) {
         this.#admit(level, job);
       }
-      const isNew = job.lane >= 0 && job.offset >= this.#front;
-      if (isNew && !this.#isPlaced(job.offset)) this.#remember(job.lane);
+      const isNew = job.subqueue >= 0 && job.offset >= this.#front;
+      if (isNew && !this.#isPlaced(job.offset)) this.#remember(job.subqueue);
     }
     this.#front = Math.max(this.#front, to);
     for (const level of reading) if (!level.isPaused) level.cursor = Math.max(level.cursor, to);
@@ -151,12 +153,12 @@ export class Lookahead {
     /** For each job key, the last offset seen in this pass whose job is not queued for delivery. */
     const latest = new Map<number, number | null>();
     let end = 0;
-    for (const { lane, offset } of batch) {
-      latest.set(lane, null);
+    for (const { subqueue, offset } of batch) {
+      latest.set(subqueue, null);
       end = Math.max(end, offset + 1);
     }
-    const visit = ({ lane, offset }: LaneJob): void => {
-      const before = latest.get(lane);
+    const visit = ({ subqueue, offset }: SubqueueJob): void => {
+      const before = latest.get(subqueue);
       if (before === undefined) return;
       const entry = this.#entries.get(offset);
       if (entry !== undefined && batch.delete(entry) && this.#unchecked.delete(entry)) {
@@ -164,7 +166,7 @@ export class Lookahead {
         else if (isWaiting(before)) this.#successors.set(before, entry);
         else this.#unchecked.add(entry);
       }
-      if (!this.#isPlaced(offset)) latest.set(lane, offset);
+      if (!this.#isPlaced(offset)) latest.set(subqueue, offset);
     };
     const finish = (): void => {
       for (const entry of batch) if (this.#unchecked.has(entry)) this.finished(entry.offset);
@@ -186,7 +188,7 @@ export class Lookahead {
 
   /** Frees the Bloom filter once the main scan has caught up with the lookahead. */
   shrink(): void {
-    if (this.#lanes.scanned() >= this.#front) this.#filter = null;
+    if (this.#subqueues.scanned() >= this.#front) this.#filter = null;
   }
 
   /** Reports that a job has left its queue, so that another of its priority may be loaded. */
@@ -221,24 +223,24 @@ export class Lookahead {
     }
   }
 
-  #admit(level: Level, job: LaneJob): void {
+  #admit(level: Level, job: SubqueueJob): void {
     const entry: Entry = { ...job, state: "blocked" };
     this.#entries.set(job.offset, entry);
     level.cursor = job.offset + 1;
     level.isPaused = ++level.used >= level.quota;
-    if (job.lane >= 0 && this.#mayRemember(job.lane)) this.#unchecked.add(entry);
+    if (job.subqueue >= 0 && this.#mayRemember(job.subqueue)) this.#unchecked.add(entry);
     else this.#place(entry);
   }
 
   #isPlaced(offset: number): boolean {
-    return offset < this.#lanes.scanned() || this.has(offset);
+    return offset < this.#subqueues.scanned() || this.has(offset);
   }
 
   /** Queues a job, followed by the later jobs with the same key that were waiting for it. */
   #place(first: Entry | undefined): void {
     for (let entry = first; entry !== undefined; entry = this.#takeSuccessor(entry.offset)) {
       entry.state = "placed";
-      this.#lanes.enqueue(entry);
+      this.#subqueues.enqueue(entry);
     }
   }
 
@@ -263,14 +265,14 @@ export class Lookahead {
     if (--level.used <= level.quota / 2) level.isPaused = false;
   }
 
-  #remember(lane: number): void {
+  #remember(subqueue: number): void {
     const filter = this.#filter ??= new Uint8Array(FILTER_BITS / 8);
-    for (const bit of bitsOf(lane)) filter[bit >>> 3]! |= 1 << (bit & 7);
+    for (const bit of bitsOf(subqueue)) filter[bit >>> 3]! |= 1 << (bit & 7);
   }
 
-  #mayRemember(lane: number): boolean {
+  #mayRemember(subqueue: number): boolean {
     const filter = this.#filter;
-    return filter !== null && bitsOf(lane).every((bit) => filter[bit >>> 3]! & 1 << (bit & 7));
+    return filter !== null && bitsOf(subqueue).every((bit) => filter[bit >>> 3]! & 1 << (bit & 7));
   }
 }
 

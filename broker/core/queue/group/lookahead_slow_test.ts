@@ -8,8 +8,8 @@ import { NO_BLOCK } from "../../stream/record_batch.ts";
 import { GroupWorld, PLAIN_POLL } from "../testing/group_fixture.ts";
 import type { GroupTracker } from "./group_tracker.ts";
 import type { GroupShard } from "../shared/group_types.ts";
-import { type LaneLimits, Lanes } from "./priority_lanes.ts";
-import { scanLanes } from "./scan_lanes.ts";
+import { type SubqueueLimits, Subqueues } from "./subqueues.ts";
+import { scanSubqueues } from "./scan_subqueues.ts";
 
 interface ModelJob {
   readonly offset: number;
@@ -24,8 +24,8 @@ function blockOf(key: number | null): Uint8Array {
 }
 
 /** Builds job queues over an in-memory log, with at most one running job per key. */
-function model(limits: LaneLimits) {
-  const lanes = new Lanes(1, limits);
+function model(limits: SubqueueLimits) {
+  const subqueues = new Subqueues(1, limits);
   const jobs: ModelJob[] = [];
   const at = (first: number) => {
     const { key, priority } = jobs[first]!;
@@ -39,25 +39,30 @@ function model(limits: LaneLimits) {
   const stateOf = (offset: number) => jobs[offset]!.state;
   const unfinishedFrom = (from: number): number =>
     jobs[from]?.state === "finished" ? unfinishedFrom(from + 1) : from;
-  const tracker = { lanes, stateOf, unfinishedFrom } as unknown as GroupTracker;
+  const tracker = { subqueues, stateOf, unfinishedFrom } as unknown as GroupTracker;
   return {
     jobs,
-    lanes,
+    subqueues,
     add(key: number | null, priority: number): void {
       shard.tail = jobs.push({ offset: jobs.length, key, priority, state: "ready" });
     },
     async take(waitsForCheck = true): Promise<ModelJob | undefined> {
       do {
-        do await scanLanes(on as unknown as GroupShard, tracker, lanes, jobs.length); while (
-          waitsForCheck && lanes.needsScan(jobs.length)
+        do await scanSubqueues(
+          on as unknown as GroupShard,
+          tracker,
+          subqueues,
+          jobs.length,
+        ); while (
+          waitsForCheck && subqueues.needsScan(jobs.length)
         );
-        const job = jobs[lanes.take((offset) => stateOf(offset) === "ready") ?? -1];
+        const job = jobs[subqueues.take((offset) => stateOf(offset) === "ready") ?? -1];
         if (job !== undefined) return Object.assign(job, { state: "claimed" });
-      } while (lanes.needsScan(jobs.length));
+      } while (subqueues.needsScan(jobs.length));
     },
     settle(job: ModelJob, state: "ready" | "finished"): void {
       job.state = state;
-      lanes[state === "ready" ? "owed" : "finished"](job.offset);
+      subqueues[state === "ready" ? "owed" : "finished"](job.offset);
     },
     /** The jobs that may start now, because no earlier job with the same key is unfinished. */
     heads: (): ModelJob[] =>
@@ -79,9 +84,9 @@ const JOB: fc.Arbitrary<[key: number | null, priority: number]> = fc.oneof(
 
 Deno.test("a backlog never hides the highest-priority job that key order lets run", async () => {
   const steps = fc.array(fc.option(JOB, { freq: 3 }), { size: "large" });
-  await fc.assert(fc.property(steps, fc.boolean(), async (steps, isBoundByLanes) => {
-    const [waiting, lanes] = isBoundByLanes ? [1000, 2] : [2, 1000];
-    const { add, take, settle, heads } = model({ waiting, lanes, ahead: 1000 });
+  await fc.assert(fc.property(steps, fc.boolean(), async (steps, isBoundBySubqueues) => {
+    const [waiting, subqueues] = isBoundBySubqueues ? [1000, 2] : [2, 1000];
+    const { add, take, settle, heads } = model({ waiting, subqueues, ahead: 1000 });
     for (const step of [...steps, ...steps.map(() => null)]) {
       if (step !== null) {
         add(...step);
@@ -97,11 +102,11 @@ Deno.test("a backlog never hides the highest-priority job that key order lets ru
   }));
 });
 
-Deno.test("key order holds and no job is lost when the in-memory job queues are tiny", async () => {
+Deno.test("key order holds and no job is lost when the subqueues are tiny", async () => {
   const action = fc.constantFrom("add", "add", "add", "take", "take", "finish", "retry", "cancel");
   const steps = fc.array(fc.tuple(action, JOB, fc.nat(99)), { size: "large" });
   await fc.assert(fc.property(steps, async (steps) => {
-    const { jobs, add, take, settle, heads } = model({ waiting: 3, lanes: 2, ahead: 2 });
+    const { jobs, add, take, settle, heads } = model({ waiting: 3, subqueues: 2, ahead: 2 });
     const having = (state: string) => jobs.filter((job) => job.state === state);
     const takeInOrder = async () => {
       const [allowed, job] = [heads(), await take(false)];
@@ -122,7 +127,7 @@ Deno.test("key order holds and no job is lost when the in-memory job queues are 
 });
 
 Deno.test("a backlog of one priority does not delay jobs of a higher priority", async () => {
-  const { add, take, settle } = model({ waiting: 4, lanes: 4, ahead: 4 });
+  const { add, take, settle } = model({ waiting: 4, subqueues: 4, ahead: 4 });
   for (const priority of [-9000, -10, -2, -1, 0, 3, 7, 100]) {
     for (let n = 0; n < 20; n++) add(null, priority);
   }
@@ -132,15 +137,19 @@ Deno.test("a backlog of one priority does not delay jobs of a higher priority", 
 });
 
 Deno.test("any number of priorities takes bounded memory, also while jobs are held", async () => {
-  const { jobs, lanes, add, take, settle } = model({ waiting: 10_000, lanes: 10, ahead: 20 });
+  const { jobs, subqueues, add, take, settle } = model({
+    waiting: 10_000,
+    subqueues: 10,
+    ahead: 20,
+  });
   for (let priority = -1000; priority < 1000; priority++) add(null, priority);
   const held: ModelJob[] = [];
   while (held.length < 20) held.push((await take())!);
   for (let job; (job = await take()); settle(job, "finished")) {
-    assert(lanes.bytes > 10_000 && lanes.bytes < 80_000, `${lanes.bytes} bytes`);
+    assert(subqueues.bytes > 10_000 && subqueues.bytes < 80_000, `${subqueues.bytes} bytes`);
   }
   for (const job of held) settle(job, "finished");
-  assertEquals([jobs.filter(({ state }) => state !== "finished"), lanes.bytes], [[], 0]);
+  assertEquals([jobs.filter(({ state }) => state !== "finished"), subqueues.bytes], [[], 0]);
 });
 
 Deno.test("an urgent job overtakes 110,000 jobs, but not one that has the same key", async () => {

@@ -92,7 +92,7 @@ async function compareViews(
   const world = await GroupWorld.open();
   await join(world, settings);
   const log: string[] = [];
-  const laneOf = (offset: number): string => isByShard ? "" : log[offset]!;
+  const subqueueOf = (offset: number): string => isByShard ? "" : log[offset]!;
   const applied: number[] = [];
   let followed = 0;
   let running: Running[] = [];
@@ -100,7 +100,7 @@ async function compareViews(
     const request = { maxRecords, ...run === null && { worker: undefined } };
     for (const claim of await pollRuns(world, run ?? 0, request)) {
       assert(
-        running.every(({ offset }) => laneOf(offset) !== laneOf(claim.offset)),
+        running.every(({ offset }) => subqueueOf(offset) !== subqueueOf(claim.offset)),
         "one at a time",
       );
       running.push(claim);
@@ -143,7 +143,7 @@ async function compareViews(
     await world.time.pass(61_000);
   }
   const wanted = [...log.keys()].filter((at) => !settings.subjects || log[at]!.startsWith("a."));
-  const viewOf = (offsets: number[]) => Object.groupBy(offsets, laneOf);
+  const viewOf = (offsets: number[]) => Object.groupBy(offsets, subqueueOf);
   assertEquals(viewOf(applied), viewOf(wanted));
   assertEquals([lagOf(world), world.group().deadLetters()], [0, []]);
   await world.close();
@@ -368,7 +368,7 @@ Deno.test("only the order by shard needs version 2 of the settings", () => {
   );
 });
 
-groupTest("an ack finishes only the next records of its own lane", 0, async (world) => {
+groupTest("an ack finishes only the next records of its own subqueue", 0, async (world) => {
   await join(world, ORDERED);
   await publish(world, ["a", "b", "a", "b", "a", "a"]);
   const [a, b] = await pollRuns(world, 9);
@@ -380,7 +380,7 @@ groupTest("an ack finishes only the next records of its own lane", 0, async (wor
   assertEquals(await world.poll(9), "3#1 4#1");
 });
 
-groupTest("a run does not count once another member has had its lane", 3, async (world) => {
+groupTest("a run does not count once another member has had its subqueue", 3, async (world) => {
   await join(world, BY_SHARD);
   const [first] = await pollRuns(world, 9);
   await world.time.pass(31_000);
@@ -391,7 +391,7 @@ groupTest("a run does not count once another member has had its lane", 3, async 
   assertEquals([await ack(), await world.poll(9)], [0, "1#1"]);
 });
 
-groupTest("after a lost claim, a lane goes singly for 1,024 offsets", 1030, async (world) => {
+groupTest("after a lost claim, a subqueue goes singly for 1,024 offsets", 1030, async (world) => {
   await join(world, BY_SHARD);
   assertEquals((await pollRuns(world, 5000))[0]!.followers.length, 1000);
   await world.time.pass(31_000);
@@ -438,7 +438,7 @@ Deno.test("a torn write finishes a prefix of a run", async () => {
   for (let kept = 0; kept < 6; kept++) {
     const world = await GroupWorld.open();
     await join(world, { ...ORDERED, subjects: ["a", "b"] });
-    // The lane of `a` is stored in the cursor and in two pages.
+    // The subqueue of `a` is stored in the cursor and in two pages.
     await publish(world, [...Array(1020).fill("other"), ..."ababababa"]);
     const [claim] = await pollRuns(world, 9);
     const write = world.journal.write.bind(world.journal);

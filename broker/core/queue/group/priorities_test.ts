@@ -116,14 +116,14 @@ Deno.test("a count or a page by priority does not read the backlog again", async
 Deno.test("the index by priority takes only job memory that is spare", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 1000);
-  assertEquals([await count(world, ALL), world.group().laneBytes], [1000, 0]);
+  assertEquals([await count(world, ALL), world.group().subqueueBytes], [1000, 0]);
   for (let at = 0; at < 9; at++) await addNumbered(world, 1000, { priority: -1 });
   Object.assign(world.jobEnvironment, { budgetBytes: 1_000_000 });
   const counted = await count(world, ALL);
   assert(counted > 4000 && counted < 8000, `${counted} jobs`);
-  assertEquals(world.group().laneBytes, counted * CHARGES.jobByPriority);
+  assertEquals(world.group().subqueueBytes, counted * CHARGES.jobByPriority);
   world.jobEnvironment.usedBytes += 800_000;
   world.groups.tidy();
-  assertEquals(world.group().laneBytes, 0);
+  assertEquals(world.group().subqueueBytes, 0);
   await world.close();
 });

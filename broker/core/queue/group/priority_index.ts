@@ -1,4 +1,4 @@
-// Orders a group's waiting jobs by priority, for counts and lists (spec/jobs.md §4). The lanes
+// Orders a group's waiting jobs by priority, for counts and lists (spec/jobs.md §4). The subqueues
 // cannot answer those: only polls fill them, and they keep cancelled jobs. Rule: a job's record is
 // read once, and its changes of state are followed in memory.
 

@@ -1,6 +1,6 @@
-// The order of the records that await redelivery in a group without lanes (spec/jobs.md §4). Most
-// go before all new records, lowest offset first. A job whose back-off has ended goes after the
-// records that were in the log by then, so that jobs that keep retrying cannot starve them.
+// The order of the records that await redelivery in a group without subqueues (spec/jobs.md §4).
+// Most go before all new records, lowest offset first. A job whose back-off has ended goes after
+// the records that were in the log by then, so that jobs that keep retrying cannot starve them.
 // Jobs that resume after parking have a line of their own, which takes turns with all others.
 
 import { Ring } from "../../ring.ts";

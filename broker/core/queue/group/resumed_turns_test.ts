@@ -23,7 +23,7 @@ Deno.test("every job that has a slot keeps running, although all resume at once"
       mayPostpone: () => !isScarce,
     });
     tracker.setRules({ attempts: undefined, concurrency: Infinity, perKey, countsOnlyRunning });
-    keys.forEach((key, at) => tracker.lanes?.place(at, key && Uint8Array.of(key), 0, false));
+    keys.forEach((key, at) => tracker.subqueues?.place(at, key && Uint8Array.of(key), 0, false));
     const holder = { connection: 1, member: null };
     const request = { tail: keys.length, max: 1, visibilityMs: 1e6, holder, reclaim: false };
     const hasSlot = (at: number, others: readonly number[]) =>

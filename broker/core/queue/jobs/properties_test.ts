@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Lanes } from "../group/priority_lanes.ts";
+import { Subqueues } from "../group/subqueues.ts";
 import { RateWindow } from "../journal/rate_window.ts";
 import { FieldWriter } from "../journal/fields.ts";
 import { decodeTimer, encodeTimer, NEVER_MS } from "../journal/job_format.ts";
@@ -91,24 +91,24 @@ Deno.test("a key's oldest job is delivered whenever its concurrency limit allows
   const step = fc.tuple(fc.constantFrom("add", "take", "take", "finish", "return"), fc.nat(99));
   const steps = fc.array(step, { size: "large" });
   await fc.assert(fc.property(fc.integer({ min: 1, max: 2 }), steps, (perKey, steps) => {
-    const lanes = new Lanes(perKey);
+    const subqueues = new Subqueues(perKey);
     const jobs: { offset: number; key: number; state: string }[] = [];
     const having = (state: string, key?: number) =>
       jobs.filter((job) => job.state === state && (key ?? job.key) === job.key);
     for (const [action, dice] of steps) {
       const held = having("held").at(dice % having("held").length);
       if (action === "add") {
-        lanes.place(jobs.length, Uint8Array.of(dice % 3), dice % 8, false);
+        subqueues.place(jobs.length, Uint8Array.of(dice % 3), dice % 8, false);
         jobs.push({ offset: jobs.length, key: dice % 3, state: "waiting" });
       } else if (action === "take") {
         const allowed = [0, 1, 2].filter((key) => having("held", key).length < perKey)
           .flatMap((key) => having("waiting", key)[0]?.offset ?? []);
-        const offset = lanes.take((offset) => jobs[offset]!.state === "waiting");
+        const offset = subqueues.take((offset) => jobs[offset]!.state === "waiting");
         assert(offset === undefined ? allowed.length === 0 : allowed.includes(offset));
         if (offset !== undefined) jobs[offset]!.state = "held";
       } else if (held !== undefined) {
         held.state = action === "finish" ? "finished" : "waiting";
-        lanes[action === "finish" ? "finished" : "owed"](held.offset);
+        subqueues[action === "finish" ? "finished" : "owed"](held.offset);
       }
     }
   }));

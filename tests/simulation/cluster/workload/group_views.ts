@@ -29,7 +29,7 @@ interface View {
   readonly wanted: RegExp;
   /** How its members consume: record by record, in batches, or with the subject as `orderBy`. */
   readonly mode: "records" | "batches" | "entities";
-  /** The payloads that were applied, by shard and lane. */
+  /** The payloads that were applied, by shard and subqueue. */
   readonly applied: Map<string, string[]>;
 }
 
@@ -55,11 +55,11 @@ function viewOf(
 }
 
 /** Names the records of a shard that `view` keeps in one order. */
-function laneOf({ options, mode }: View, subject = ""): string {
+function subqueueOf({ options, mode }: View, subject = ""): string {
   return options.ordered === "shard" && mode !== "entities" ? "" : subject;
 }
 
-/** Whether a view has applied the records `expected` of one lane as its group promises. */
+/** Whether a view has applied the records `expected` of one subqueue as its group promises. */
 function isComplete({ options, mode }: View, actual: string[], expected: string[]): boolean {
   if (!options.ordered) return new Set(actual).symmetricDifference(new Set(expected)).size === 0;
   if (options.ordered === true && mode === "records") return `${actual}` === `${expected}`;
@@ -168,12 +168,14 @@ export class GroupViews {
     }
     for (const view of this.#views) {
       const { name, wanted, applied } = view;
-      for (const [lane, records] of Map.groupBy(logged, ({ subject }) => laneOf(view, subject))) {
+      for (
+        const [subqueue, records] of Map.groupBy(logged, ({ subject }) => subqueueOf(view, subject))
+      ) {
         const expected = records.filter(({ subject }) => wanted.test(subject))
           .map(({ payload }) => payload);
-        const actual = applied.get(`${shard} ${lane}`) ?? [];
+        const actual = applied.get(`${shard} ${subqueue}`) ?? [];
         if (isComplete(view, actual, expected)) continue;
-        this.problems.push(`the view ${name} has ${actual} for "${lane}", not ${expected}`);
+        this.problems.push(`the view ${name} has ${actual} for "${subqueue}", not ${expected}`);
       }
     }
     return null;
@@ -215,7 +217,7 @@ export class GroupViews {
         const payload = event.text();
         scheduler.trace(process.name, `${view.name} applies ${payload}`);
         const applied = view.applied.getOrInsert(
-          `${event.shard} ${laneOf(view, event.subject)}`,
+          `${event.shard} ${subqueueOf(view, event.subject)}`,
           [],
         );
         // Any group may repeat its latest record.

@@ -19,7 +19,7 @@ export class PostponedJobs {
   /** Always empty, because a job that does not start ends the run as stalled. */
   readonly problems: string[] = [];
   readonly #queue: QueueHandle<"postpones" | "runs", void>;
-  /** With a priority, the broker orders the jobs in lanes. */
+  /** With a priority, the broker orders the jobs in subqueues. */
   readonly #options: { priority: number; attempts: number };
   readonly #unstarted = new Set<string>();
   readonly #loops: boolean;
