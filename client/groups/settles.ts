@@ -45,7 +45,7 @@ export type SettleCall = Call<SettleWork, GroupAnswer>;
 export class Settles {
   readonly #context: LeaderContext;
   readonly #streams: GroupStreams;
-  /** The unanswered extensions, each with the highest lane that it has taken. */
+  /** The unanswered extensions, each with the highest stream index that it has taken. */
   readonly #extensions = new Map<SettleCall, number>();
   #closed = false;
   #unanswered = 0;
@@ -89,7 +89,7 @@ export class Settles {
     const broker = this.#streams.brokerOf(request.scope, request.shard);
     const stream = broker && this.#streams.ready(broker, request);
     if (request.answer === "group_extended" && broker !== null && !call.isDone) {
-      this.#extensions.set(call, this.#streams.laneOf(broker, request));
+      this.#extensions.set(call, this.#streams.indexOf(broker, request));
     }
     if (broker === null || stream === null) {
       return turn ? void turn.then(() => this.#toLeader(call)) : this.#toLeader(call);
@@ -117,9 +117,9 @@ export class Settles {
       const { request } = call.work;
       const broker = this.#streams.brokerOf(request.scope, request.shard);
       if (broker === null) continue;
-      const lane = this.#streams.laneOf(broker, request);
-      if (lane <= taken) continue;
-      this.#extensions.set(call, lane);
+      const index = this.#streams.indexOf(broker, request);
+      if (index <= taken) continue;
+      this.#extensions.set(call, index);
       this.#repeat(broker, call).catch(() => undefined);
     }
   }

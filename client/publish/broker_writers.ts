@@ -7,7 +7,7 @@ import type { Link } from "../connection/connection.ts";
 import type { PoolSettings } from "../config/settings.ts";
 import { PublishWriter } from "./publish_writer.ts";
 import type { Window, WriterHost } from "./publish_writer.ts";
-import type { PublishLane } from "./publish_lane.ts";
+import type { PublishQueue } from "./publish_queue.ts";
 
 /** Hashes text with a per-client seed. */
 function hashText(text: string, seed: number): number {
@@ -25,7 +25,7 @@ export class BrokerWriters {
   readonly #host: WriterHost;
   readonly #seed: number;
   readonly #depth: number;
-  readonly #ofShard = new Map<PublishLane, Promise<PublishWriter>>();
+  readonly #ofShard = new Map<PublishQueue, Promise<PublishWriter>>();
   readonly #pooled = new Map<number, Promise<PublishWriter>>();
   readonly #windows = new WeakMap<Link, Window>();
   readonly #writers = new Set<PublishWriter>();
@@ -51,16 +51,16 @@ export class BrokerWriters {
   }
 
   /**
-   * The stream for one shard's publish queue (lane). @throws {FelixError} no stream could be opened
+   * The stream for one shard's publish queue. @throws {FelixError} no stream could be opened
    */
-  async writerFor(lane: PublishLane): Promise<PublishWriter> {
+  async writerFor(queue: PublishQueue): Promise<PublishWriter> {
     const { roundRobin, shardStreams, publishStreams } = this.#pools;
-    const own = !roundRobin && lane.shard !== null &&
-      (this.#ofShard.has(lane) || this.#ofShard.size < shardStreams);
+    const own = !roundRobin && queue.shard !== null &&
+      (this.#ofShard.has(queue) || this.#ofShard.size < shardStreams);
     if (own) {
-      return await this.#of(this.#ofShard, lane, () => this.#broker.pool("publish").acquire());
+      return await this.#of(this.#ofShard, queue, () => this.#broker.pool("publish").acquire());
     }
-    const index = this.#pooledIndex(lane);
+    const index = this.#pooledIndex(queue);
     const connection = Math.floor(index / publishStreams);
     const pool = this.#broker.pool("publish");
     return await this.#of(this.#pooled, index, () => pool.acquireNth(connection));
@@ -71,10 +71,10 @@ export class BrokerWriters {
     this.#writers.delete(writer);
   }
 
-  #pooledIndex(lane: PublishLane): number {
+  #pooledIndex(queue: PublishQueue): number {
     const { publishConnections, publishStreams, roundRobin } = this.#pools;
     const total = publishConnections * publishStreams;
-    return (roundRobin ? lane.turn : hashText(lane.scope.resource, this.#seed)) % total;
+    return (roundRobin ? queue.turn : hashText(queue.scope.resource, this.#seed)) % total;
   }
 
   async #of<K>(

@@ -113,7 +113,7 @@ test("a shard that is down does not slow another on the same stream", async () =
   assertEquals(broker.auths.length, streams);
 });
 
-test("lanes that share a full window take turns", async () => {
+test("queues that share a full window take turns", async () => {
   await using broker = await fencing(() => "store", 20, 1);
   const publish = { shardStreams: 0, connections: 1, streamsPerConnection: 1 };
   await using client = await connectTo(broker, { pools: { publish } });

@@ -11,8 +11,8 @@ import type { StreamScope } from "./stream_scope.ts";
 
 const HEADER_BYTES = 12;
 
-/** An ordered queue of the publishes to one shard; implemented by `PublishLane`. */
-export interface CallLane {
+/** An ordered queue of the publishes to one shard; implemented by `PublishQueue`. */
+export interface CallQueue {
   /** The last quota rejection, and the monotonic time until which publishes fail unsent. */
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
   /** Frames that were sent and not answered, also those whose call has ended. */
@@ -28,7 +28,7 @@ export interface CallLane {
   readonly calls: PublishCall[];
   /** Adds a call, and sends it if it is its turn. */
   enqueue(call: PublishCall): void;
-  /** Takes a call out, if it is in the lane. */
+  /** Takes a call out, if it is in the queue. */
   remove(call: PublishCall): void;
   /** Sends nothing until all answers have arrived, and then begins again with the first call. */
   stop(): void;
@@ -41,8 +41,8 @@ export interface CallLane {
   writerEnded(writer: object): void;
 }
 
-/** Per-stream state shared by publishes and their per-shard queues (lanes). */
-export type PublishScope = StreamScope<PublishCall, CallLane>;
+/** Per-stream state shared by publishes and their per-shard queues. */
+export type PublishScope = StreamScope<PublishCall, CallQueue>;
 
 export type PublishCall = Call<PublishWork, FrameResult>;
 
@@ -69,14 +69,14 @@ export class PublishWork implements CallWork, BudgetWaiter {
   readonly isOneWrite = true;
   readonly effect: Effect;
   readonly retrySafe: boolean;
-  /** The shard's publish queue (lane) that holds this publish; set once the shard is known. */
-  lane: CallLane | null = null;
+  /** The shard's publish queue that holds this publish; set once the shard is known. */
+  queue: CallQueue | null = null;
   /** Whether the publish's bytes currently count against the client's limit on bytes in flight. */
   holdsBytes = false;
-  /** Its neighbours in the lane's list. */
+  /** Its neighbours in the queue's list. */
   previous: PublishCall | null = null;
   next: PublishCall | null = null;
-  /** The stream's shard count when the lane was chosen. */
+  /** The stream's shard count when the queue was chosen. */
   shardCount: number | null = null;
   /** When its back-off ends, on the monotonic clock. */
   retryAtMs = 0;
@@ -111,8 +111,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
 
   /** The publish's target as `namespace/stream`, with the shard when known. */
   get resource(): string {
-    const { scope: { resource }, lane } = this;
-    return lane === null || lane.shard === null ? resource : `${resource}/${lane.shard}`;
+    const { scope: { resource }, queue } = this;
+    return queue === null || queue.shard === null ? resource : `${resource}/${queue.shard}`;
   }
 
   /** Called when the in-flight byte budget has reserved this publish's bytes. */

@@ -1,12 +1,12 @@
-// Per-stream publish state: encoded names, route and per-shard publish queues (lanes). Publishes
+// Per-stream publish state: encoded names, route and per-shard publish queues. Publishes
 // wait here, in order, until the route is known.
 
 import { ByteWriter, encodeScope } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
 import type { Route } from "../routing/route.ts";
 
-/** Per-stream publish state, generic over the call and lane types. */
-export class StreamScope<Call, Lane> {
+/** Per-stream publish state, generic over the call and queue types. */
+export class StreamScope<Call, Queue> {
   readonly tenant: string;
   readonly namespace: string;
   readonly stream: string;
@@ -19,7 +19,7 @@ export class StreamScope<Call, Lane> {
   readonly starting: Deque<Call> = new Deque();
   /** Set once a broker could not store this stream's headers; stops the trace context header. */
   refusedHeaders = false;
-  readonly #lanes = new Map<number, Lane>();
+  readonly #queues = new Map<number, Queue>();
 
   constructor(tenant: string, route: Route) {
     this.tenant = tenant;
@@ -33,17 +33,17 @@ export class StreamScope<Call, Lane> {
   }
 
   /**
-   * Returns the publish queue (lane) for `shard`, which is `null` if the shard is unknown. With
+   * Returns the publish queue for `shard`, which is `null` if the shard is unknown. With
    * round robin, each `turn` (stream index) has its own queue; otherwise `turn` is 0.
    */
-  lane(shard: number | null, turn: number, make: () => Lane): Lane {
+  queue(shard: number | null, turn: number, make: () => Queue): Queue {
     const key = turn * 2 ** 32 + (shard ?? -1) + 1;
-    let lane = this.#lanes.get(key);
-    if (lane === undefined) this.#lanes.set(key, lane = make());
-    return lane;
+    let queue = this.#queues.get(key);
+    if (queue === undefined) this.#queues.set(key, queue = make());
+    return queue;
   }
 
-  get lanes(): IterableIterator<Lane> {
-    return this.#lanes.values();
+  get queues(): IterableIterator<Queue> {
+    return this.#queues.values();
   }
 }

@@ -1,4 +1,4 @@
-// The publish queues (lanes) of one stream: one for each shard and round-robin index.
+// The publish queues of one stream: one for each shard and round-robin index.
 
 import { assertEquals } from "@std/assert";
 import type { Route } from "../routing/route.ts";
@@ -9,7 +9,7 @@ Deno.test("each pair of shard and pooled transport stream gets its own publish q
   const scope = new StreamScope<never, string>("acme", route);
   for (const shard of [null, 0, 1, 1023]) {
     for (const turn of [0, 1, 256, 1024]) {
-      assertEquals(scope.lane(shard, turn, () => `${shard} ${turn}`), `${shard} ${turn}`);
+      assertEquals(scope.queue(shard, turn, () => `${shard} ${turn}`), `${shard} ${turn}`);
     }
   }
 });

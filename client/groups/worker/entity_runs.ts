@@ -110,9 +110,9 @@ export class EntityRuns {
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     while (run.next < run.end) {
       const entry = run.entries[run.next++]!;
-      const lane = run.busy.get(entry.entity);
-      if (lane === undefined) await this.#handleEntity(run, entry);
-      else lane.push(entry);
+      const backlog = run.busy.get(entry.entity);
+      if (backlog === undefined) await this.#handleEntity(run, entry);
+      else backlog.push(entry);
     }
     const waiting = this.#waiting.shift();
     if (waiting === undefined) this.#freeSlots++;
@@ -121,9 +121,9 @@ export class EntityRuns {
 
   /** Handles a record, and those of its entity that other slots meet meanwhile. */
   async #handleEntity(run: Progress, first: Entry): Promise<void> {
-    const lane = new Deque<Entry>();
-    run.busy.set(first.entity, lane);
-    for (let entry: Entry | undefined = first; entry !== undefined; entry = lane.shift()) {
+    const backlog = new Deque<Entry>();
+    run.busy.set(first.entity, backlog);
+    for (let entry: Entry | undefined = first; entry !== undefined; entry = backlog.shift()) {
       if (!mayStart(run, entry)) break;
       let result: PromiseSettledResult<unknown>;
       try {

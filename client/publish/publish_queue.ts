@@ -1,26 +1,29 @@
-// A lane is the list of this client's publishes to one shard, in call order. Rule: a call keeps its
-// place until it settles, and a failure moves the cursor back. A lane sends on one stream (writer)
-// at a time, and changes it only when nothing is in flight (spec/client.md §13.2).
+// A publish queue is the list of this client's publishes to one shard, in call order. Rule: a call
+// keeps its place until it settles, and a failure moves the cursor back. A queue sends on one
+// stream (writer) at a time, and changes it only when nothing is in flight (spec/client.md §13.2).
 
 import { Deque } from "../internal/deque.ts";
 import { endedAtOnce } from "../connection/connection.ts";
 import { microtask } from "../internal/microtask.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
+import type { CallQueue, PublishCall, PublishScope } from "./publish_call.ts";
 import type { PublishWriter } from "./publish_writer.ts";
 
-export interface LaneHost {
+export interface QueueHost {
   /**
    * Gets the connection stream on which a shard's publishes are sent: to the shard's leader, or
    * else to a broker that forwards them. For a retry, it first completes the route.
    */
-  bind(lane: PublishLane, isRetry: boolean): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
+  bind(
+    queue: PublishQueue,
+    isRetry: boolean,
+  ): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
   /** Address of the shard's cached owner, if any. */
-  ownerAddress(lane: PublishLane): string | undefined;
+  ownerAddress(queue: PublishQueue): string | undefined;
   /** Counts a failure to open a publish stream as an attempt of the waiting calls. */
-  bindFailed(lane: PublishLane, error: unknown): void;
-  /** Takes a call out of its lane if a new shard count requires that. Returns whether it did. */
+  bindFailed(queue: PublishQueue, error: unknown): void;
+  /** Takes a call out of its queue if a new shard count requires that. Returns whether it did. */
   reroute(call: PublishCall): boolean;
 }
 
@@ -32,12 +35,12 @@ type State =
    * them, only one call is in flight until one has a known outcome.
    */
   | "unproven"
-  /** A call has failed. The lane waits for the answers in flight and the first call's delay. */
+  /** A call has failed. The queue waits for the answers in flight and the first call's delay. */
   | "stopped"
   /** Only the first call is in flight, until one has a known outcome. */
   | "probing";
 
-export class PublishLane implements CallLane {
+export class PublishQueue implements CallQueue {
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
@@ -45,8 +48,8 @@ export class PublishLane implements CallLane {
   readonly turn: number;
   viaOwner = false;
   inFlight = 0;
-  overQuota: CallLane["overQuota"] = null;
-  readonly #host: LaneHost;
+  overQuota: CallQueue["overQuota"] = null;
+  readonly #host: QueueHost;
   #state: State = "open";
   #first: PublishCall | null = null;
   #last: PublishCall | null = null;
@@ -63,12 +66,12 @@ export class PublishLane implements CallLane {
   #isRetry = false;
   /** Whether the writer is new. It gets one call even if the route has changed meanwhile. */
   #isFresh = false;
-  /** Whether the lane is sending, or waits for a writer. */
+  /** Whether the queue is sending, or waits for a writer. */
   #isBusy = false;
   #stopTimer: (() => void) | null = null;
 
-  /** Creates a shard's lane, which has no stream to send on yet. */
-  constructor(host: LaneHost, scope: PublishScope, shard: number | null, turn: number) {
+  /** Creates a shard's queue, which has no stream to send on yet. */
+  constructor(host: QueueHost, scope: PublishScope, shard: number | null, turn: number) {
     this.#host = host;
     this.scope = scope;
     this.shard = shard;
@@ -239,7 +242,7 @@ export class PublishLane implements CallLane {
       this.viaOwner = viaOwner;
       if (this.#formerBroker !== null && this.#formerBroker !== writer.broker) this.distrust();
       this.#formerBroker = viaOwner ? writer.broker : null;
-      writer.lanes.add(this);
+      writer.queues.add(this);
     } catch (error) {
       this.distrust();
       this.#host.bindFailed(this, error);
