@@ -94,8 +94,8 @@ export interface PeerSetup {
   readonly counters: PeerCounters;
 }
 
-/** Size to which the receive window of a lane grows over TCP. */
-const MAX_LANE_WINDOW_BYTES = 16 * 1024 * 1024;
+/** Size to which the receive window of a request stream grows over TCP. */
+const MAX_STREAM_WINDOW_BYTES = 16 * 1024 * 1024;
 
 /** Transport options of both ends. A dead peer fails its connection before requests time out. */
 export function transportOptions(
@@ -103,7 +103,7 @@ export function transportOptions(
 ): CommonOptions {
   return {
     congestionControl,
-    maxStreamWindowBytes: MAX_LANE_WINDOW_BYTES,
+    maxStreamWindowBytes: MAX_STREAM_WINDOW_BYTES,
     idleTimeoutMs: Math.ceil(requestTimeoutMs * 3 / 4),
     keepAliveMs: Math.ceil(requestTimeoutMs / 5),
   };

@@ -36,7 +36,7 @@ export class PublishForwards {
   readonly #forwards: Forwards;
   readonly #token: string;
   /** By shard, the publishes that wait for the batch in flight. */
-  readonly #lanes = new Map<StreamShard | string, Waiting[]>();
+  readonly #queues = new Map<StreamShard | string, Waiting[]>();
   readonly #isFenced: boolean;
   #waitingBytes = 0;
 
@@ -58,7 +58,7 @@ export class PublishForwards {
 
   /** Whether publishes to `shard` are in flight, so later ones must queue behind them. */
   holds(shard: StreamShard): boolean {
-    return this.#lanes.size > 0 && this.#lanes.has(this.#keyOf(shard));
+    return this.#queues.size > 0 && this.#queues.has(this.#keyOf(shard));
   }
 
   /** Forwards a publish of at most `MAX_FORWARDED_RECORDS` records, and reports its outcome. */
@@ -72,22 +72,22 @@ export class PublishForwards {
     const appliesBackpressure = acked || this.#context.settings.pubIngressWait;
     if (appliesBackpressure) this.#waitingBytes += bytesOf(request);
     const waiting = { request, body: body.slice(), appliesBackpressure: appliesBackpressure };
-    const lane = this.#lanes.get(this.#keyOf(shard));
-    if (lane !== undefined) {
-      lane.push(waiting);
+    const queue = this.#queues.get(this.#keyOf(shard));
+    if (queue !== undefined) {
+      queue.push(waiting);
       return;
     }
     const own = [waiting];
-    this.#lanes.set(this.#keyOf(shard), own);
+    this.#queues.set(this.#keyOf(shard), own);
     void this.#run(shard, own);
   }
 
   /** Refuses the acked publishes that wait behind the batch in flight. */
   refuseWaiting(shard: StreamShard, refusal: Refusal): void {
-    const lane = this.#lanes.get(this.#keyOf(shard));
-    if (lane === undefined) return;
-    const waiting = lane.splice(0);
-    for (const each of waiting) if (!each.request.acked) lane.push(each);
+    const queue = this.#queues.get(this.#keyOf(shard));
+    if (queue === undefined) return;
+    const waiting = queue.splice(0);
+    for (const each of waiting) if (!each.request.acked) queue.push(each);
     this.#settle(
       waiting.filter(({ request }) => request.acked),
       { kind: "refusal", refusal },
@@ -100,10 +100,10 @@ export class PublishForwards {
     return this.#isFenced ? JSON.stringify(namesOf(shard)) : shard;
   }
 
-  async #run(shard: StreamShard, lane: Waiting[]): Promise<void> {
+  async #run(shard: StreamShard, queue: Waiting[]): Promise<void> {
     const named = namesOf(shard);
-    while (lane.length > 0) {
-      const taken = lane.splice(0, batchLength(lane));
+    while (queue.length > 0) {
+      const taken = queue.splice(0, batchLength(queue));
       const blocks = taken.flatMap(({ request }) => request.batch.blocks ?? []);
       const result = await this.#forwards.send(named, this.#token, {
         kind: "publish",
@@ -114,7 +114,7 @@ export class PublishForwards {
       });
       this.#settle(taken, result, this.#ownerIn(result, named));
     }
-    this.#lanes.delete(this.#keyOf(shard));
+    this.#queues.delete(this.#keyOf(shard));
   }
 
   #ownerIn(result: Forwarded, named: NamedShard): PublishAckOwner | null {
@@ -152,13 +152,13 @@ function bytesOf({ batch }: PublishRequest): number {
 }
 
 /** How many waiting publishes to merge into the next batch. They share its outcome. */
-function batchLength(lane: readonly Waiting[]): number {
-  const { acked, batch } = lane[0]!.request;
+function batchLength(queue: readonly Waiting[]): number {
+  const { acked, batch } = queue[0]!.request;
   let { count } = batch;
   let extraBytes = 0;
   let length = 1;
-  for (; length < lane.length; length++) {
-    const { request } = lane[length]!;
+  for (; length < queue.length; length++) {
+    const { request } = queue[length]!;
     count += request.batch.count;
     extraBytes += bodyBytes(request.batch);
     const fits = count <= MAX_FORWARDED_RECORDS && extraBytes <= MAX_BATCH_BYTES;

@@ -8,7 +8,7 @@ import type { PeerMessage } from "./protocol/mod.ts";
 export const CONTROL = 0;
 
 /** Picks the connection's stream for `message`: 0 for elections and pings, else 1 to `streams`. */
-export function laneOf(message: PeerMessage, streams: number): number {
+export function streamIndexOf(message: PeerMessage, streams: number): number {
   switch (message.kind) {
     case Kind.forwardPublish:
     case Kind.authorizedForwardPublish:
