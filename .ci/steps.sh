@@ -1,6 +1,6 @@
-# The steps of `.ci/run`, one in each row: step NAME RUN LANE TOOLS COMMAND...
+# The steps of `.ci/run`, one in each row: step NAME RUN TRACK TOOLS COMMAND...
 # RUN is `gate`, `full` for what `--full` adds, `nightly` for what the nightly workflow adds, or
-# `named` for a step that runs only by its name. The lanes run side by side, except `first` and
+# `named` for a step that runs only by its name. The tracks run side by side, except `first` and
 # `quiet`, and their steps in this order. TOOLS has the programs of `tools.sh` that the step needs,
 # or is `-`. Every test file belongs to a step.
 # A step with the tool `bundles` starts its servers from bundles, and any other from the source.
@@ -26,7 +26,7 @@ found_faults=(tests/simulation/{service,maintenance,failed_seeds_test.ts})
 # the run depend on a version that is not pinned.
 publishing_deno=(npx --yes deno@2.9.9)
 
-# A failure in this lane ends the run.
+# A failure in this track ends the run.
 step format gate first - deno fmt --check
 step lint gate first - deno lint
 
@@ -55,7 +55,7 @@ step latest-tools nightly main npm env TEST_LATEST=1 deno task test installed --
 step latest-recipes nightly main npm env TEST_LATEST=1 deno task test recipes
 step windows named main npm,wine deno task test windows
 
-# Clusters of real processes depend on timing, so their steps share a lane.
+# Clusters of real processes depend on timing, so their steps share a track.
 step failover gate clusters - \
   deno task test tests/cluster/replication/faults_test.ts --filter "a lost leader and broken links"
 step formats gate clusters - deno task test tests/formats
@@ -74,7 +74,7 @@ step openapi full clusters python,go deno task test openapi
 step kafka-oracle full clusters javac,mvn deno task test kafka-oracle
 step bench nightly clusters python,nats-server,redis-server,postgres deno task bench --smoke
 
-# These miss their deadlines beside a busy lane, so they start when the two lanes above have ended.
+# These miss their deadlines beside a busy track, so they start when the two tracks above have ended.
 step conformance-tcp full quiet bundles \
   env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
   "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
@@ -84,7 +84,7 @@ step interop full quiet npm,python,nats-server,redis-server,bundles \
   deno task test "${third_party[@]}"
 step upgrade full quiet python deno task test upgrade
 
-# The simulations run in virtual time, so they take whatever CPU the other lanes leave idle.
+# The simulations run in virtual time, so they take whatever CPU the other tracks leave idle.
 # They read no Markdown, so `--resume` does not repeat them when only that has changed.
 step sim-raft gate idle - deno task sim --seeds 10
 step sim-replication gate idle - deno task sim replication --seeds 10

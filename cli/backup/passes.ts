@@ -13,7 +13,7 @@ import type { Site } from "./site.ts";
 import type { Clock } from "./world.ts";
 
 /** Number of shards that a concurrent pass copies at once. */
-export const LANES = 32;
+export const MAX_CONCURRENCY = 32;
 const MAX_FURTHER_PASSES = 5;
 /** The longest wait before a pass, for clocks that have yet to reach the moment. */
 const MAX_WAIT_MS = 500;
@@ -54,8 +54,8 @@ export class Passes {
     this.#metadata = only(metadata, ({ restoring }) => !restoring);
   }
 
-  /** Copies every shard whole, `lanes` at once. */
-  async first(lanes: number): Promise<void> {
+  /** Copies every shard whole, `concurrency` at once. */
+  async first(concurrency: number): Promise<void> {
     const shards = shardsOf(this.#metadata);
     this.#progress.shards = shards.length;
     const copy = async (shard: Shard): Promise<void> => {
@@ -65,19 +65,19 @@ export class Passes {
       this.#progress.shardsDone++;
     };
     // Copy Kafka groups first, so that no committed offset is past the end of its stream's backup.
-    await this.#pass(shards.filter(isKafka), lanes, copy);
-    await this.#pass(shards.filter((shard) => !isKafka(shard)), lanes, copy);
+    await this.#pass(shards.filter(isKafka), concurrency, copy);
+    await this.#pass(shards.filter((shard) => !isKafka(shard)), concurrency, copy);
   }
 
   /** Extends the shards until none is ahead of the others, or the passes are used up. */
-  async settle(lanes: number): Promise<void> {
+  async settle(concurrency: number): Promise<void> {
     for (let pass = 0; pass < MAX_FURTHER_PASSES && this.#ahead.size > 0; pass++) {
       const moment = this.#clocks.moment(this.#clock.monotonicMs());
       const earlyMs = this.#remainingMs(moment);
       // A timer may fire up to a millisecond early.
       if (earlyMs >= 0) await this.#clock.sleep(Math.min(earlyMs + 2, MAX_WAIT_MS));
       try {
-        await this.#further(lanes, moment);
+        await this.#further(concurrency, moment);
       } catch (error) {
         if (!(error instanceof FelixError)) throw error;
         this.#progress.note(`the shards cannot be brought to one moment: ${error.message}`);
@@ -105,7 +105,7 @@ export class Passes {
     return skewed.size === 0 ? contents : { ...contents, skewed: [...skewed].sort() };
   }
 
-  async #further(lanes: number, moment: Moment): Promise<void> {
+  async #further(concurrency: number, moment: Moment): Promise<void> {
     // If the moment is still to come, as after a clock stepped back, shards that are read later get
     // later records. Only a pass that adds nothing then shows that none is ahead.
     const hasPassed = this.#remainingMs(moment) < 0;
@@ -117,7 +117,7 @@ export class Passes {
     this.#hasDeletion = false;
     this.#ahead.clear();
     this.#behind.clear();
-    await this.#pass(this.#movable(), lanes, async (shard) => {
+    await this.#pass(this.#movable(), concurrency, async (shard) => {
       const result = await this.#copy(shard, until);
       if (result instanceof FelixError) this.#behind.add(shard.id);
       else if (result !== null) {
@@ -176,21 +176,21 @@ export class Passes {
     return result;
   }
 
-  /** Calls `step` for each shard, `lanes` at once. Fails only when no call is running. */
+  /** Calls `step` for each shard, `concurrency` at once. Fails only when no call is running. */
   async #pass(
     shards: readonly Shard[],
-    lanes: number,
+    concurrency: number,
     step: (shard: Shard) => Promise<void>,
   ): Promise<void> {
     const waiting = shards.values();
     const errors: unknown[] = [];
-    const lane = async (): Promise<void> => {
+    const work = async (): Promise<void> => {
       for (const shard of waiting) {
         if (errors.length > 0) return;
         await step(shard).catch((error) => errors.push(error));
       }
     };
-    await Promise.all(Array.from({ length: lanes }, lane));
+    await Promise.all(Array.from({ length: concurrency }, work));
     if (errors.length > 0) throw errors.find((each) => !(each instanceof FelixError)) ?? errors[0];
   }
 }

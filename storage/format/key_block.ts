@@ -18,7 +18,7 @@ const LAST_CHECKSUM = 4;
 const HEADER_WORDS = 5;
 /** An entry is the two words of the key's hash, then the record's position. */
 const ENTRY_WORDS = 3;
-const LANES = 4;
+const HASH_FIELDS = 4;
 const DOT = 0x2e;
 
 /** Size of a full block, and the distance between two blocks in the file. */
@@ -28,21 +28,21 @@ export const MAX_INDEXED_BYTES: number = 2 ** 32 - 1;
 
 /**
  * Hashes the key in `bytes[start, end)` into `words[at]` and the next word: 16 bits for each of its
- * first three tokens, and 16 for the rest. The lane of a token that it lacks is 0.
+ * first three tokens, and 16 for the rest. The field of a token that it lacks is 0.
  */
 function hashKey(bytes: Uint8Array, start: number, end: number, words: Int32Array, at: number) {
   words[at] = words[at + 1] = 0;
-  for (let lane = 0; start < end; lane++, start++) {
+  for (let field = 0; start < end; field++, start++) {
     let hash = 0x811c9dc5 | 0;
-    for (; start < end && (bytes[start] !== DOT || lane === LANES - 1); start++) {
+    for (; start < end && (bytes[start] !== DOT || field === HASH_FIELDS - 1); start++) {
       hash = Math.imul(hash ^ bytes[start]!, 0x01000193);
     }
-    words[at + (lane >> 1)]! |= ((hash ^ hash >>> 16) & 0xffff || 1) << 16 * (lane & 1);
+    words[at + (field >> 1)]! |= ((hash ^ hash >>> 16) & 0xffff || 1) << 16 * (field & 1);
   }
 }
 
 /**
- * Compiles valid subject filters to four words each: a hash, and the mask of its lanes that no
+ * Compiles valid subject filters to four words each: a hash, and the mask of its fields that no
  * wildcard affects. `null` if one of them begins with so many wildcards that any key may match.
  */
 export function keyPatterns(filters: readonly string[]): Int32Array | null {
@@ -53,21 +53,21 @@ export function keyPatterns(filters: readonly string[]): Int32Array | null {
     const at = 4 * index;
     hashKey(key, 0, key.length, patterns, at);
     let hasLiteral = false;
-    for (let lane = 0; lane < LANES; lane++) {
-      const own = tokens.slice(lane, lane === LANES - 1 ? undefined : lane + 1);
+    for (let field = 0; field < HASH_FIELDS; field++) {
+      const own = tokens.slice(field, field === HASH_FIELDS - 1 ? undefined : field + 1);
       if (own.includes(">")) break;
       if (own.includes("*")) continue;
       hasLiteral ||= own.length > 0;
-      patterns[at + 2 + (lane >> 1)]! |= 0xffff << 16 * (lane & 1);
+      patterns[at + 2 + (field >> 1)]! |= 0xffff << 16 * (field & 1);
     }
     if (!hasLiteral) return null;
   }
   return patterns;
 }
 
-/** Whether a filter's pattern ignores a literal token, because a wildcard shares its lane. */
-export function outgrowsLanes(filter: string): boolean {
-  const rest = filter.split(".").slice(LANES - 1);
+/** Whether a filter's pattern ignores a literal token, because a wildcard shares its field. */
+export function outgrowsHash(filter: string): boolean {
+  const rest = filter.split(".").slice(HASH_FIELDS - 1);
   return rest.findIndex((token) => token === "*" || token === ">") > 0;
 }
 

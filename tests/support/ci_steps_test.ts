@@ -16,9 +16,9 @@ const ROOT = fileURLToPath(REPOSITORY_ROOT);
 const TASKS: Readonly<Record<string, string | { command: string }>> = config.tasks;
 const FILES = await repositoryFiles();
 const STEPS = (await succeed(`${ROOT}.ci/run`, ["--list"])).trim().split("\n").map((row) => {
-  const [name = "", run = "", lane = "", tools = "", ...command] = row.split("\t");
+  const [name = "", run = "", track = "", tools = "", ...command] = row.split("\t");
   const [task = "", ...args] = command.slice(command.indexOf("task") + 1);
-  return { name, run, lane, tools: tools === "-" ? [] : tools.split(","), task, args };
+  return { name, run, track, tools: tools === "-" ? [] : tools.split(","), task, args };
 });
 type Step = typeof STEPS[number];
 
@@ -109,11 +109,11 @@ Deno.test("a suite and a model get the arguments after their names", async () =>
   assertMatch(await task("sim", "mirror", "--seeds", "2"), /^2 seeds passed/m);
 });
 
-Deno.test("every step has its own name, and a known run, lane and tools", () => {
+Deno.test("every step has its own name, and a known run, track and tools", () => {
   assertEquals(new Set(STEPS.map(({ name }) => name)).size, STEPS.length);
-  for (const { run, lane, tools } of STEPS) {
+  for (const { run, track, tools } of STEPS) {
     assertMatch(
-      `${run} ${lane}`,
+      `${run} ${track}`,
       /^(?:gate|full|nightly|named) (?:first|check|main|clusters|quiet|idle)$/,
     );
     assertEquals(tools.filter((tool) => !textOf(".ci/tools.sh").includes(`fetch_${tool}()`)), []);
@@ -162,7 +162,7 @@ Deno.test("the script runs the chosen steps, and counts each kind of failure", a
   }
 });
 
-Deno.test("a failure in the first lane ends the run before any tool is installed", async () => {
+Deno.test("a failure in the first track ends the run before any tool is installed", async () => {
   const script = `${PROJECT}
     echo 'step format gate first - false
       step lint gate first - true
@@ -247,8 +247,8 @@ Deno.test("after a change to Markdown, --resume repeats the steps that may read 
   ]);
 });
 
-Deno.test("the steps of the idle lane name no Markdown file", () => {
-  const steps = STEPS.filter(({ lane }) => lane === "idle");
+Deno.test("the steps of the idle track name no Markdown file", () => {
+  const steps = STEPS.filter(({ track }) => track === "idle");
   const readers = FILES.filter(isCode).filter(({ text }) =>
     /^[^/*\n]*(?:\/[^/*\n]+)*\.md["`]/m.test(text)
   );
@@ -267,7 +267,7 @@ Deno.test("a tool that is too old counts as missing", async () => {
   assertEquals(await succeed("bash", ["-c", script, ROOT]), "missing\nfound\nfound\n");
 });
 
-Deno.test("the quiet lane waits for the busy lanes, but not for the idle one", async () => {
+Deno.test("the quiet track waits for the busy tracks, but not for the idle one", async () => {
   const script = `${PROJECT}
     echo 'step a gate main - sh -c "sleep 0.2; touch a"
       step b gate clusters - sh -c "sleep 0.4; touch b"

@@ -16,7 +16,7 @@ export function Ordering({ queue }: { queue: Queue }): JSX.Element | null {
   const state = useQuery(async () => await (await queue.groupHandle()).describe(), []);
   const { ordered, wholeShard, subjects, shards = [] } = state.data ?? {};
   if (!ordered && !subjects) return null;
-  const lane = wholeShard ? "shard" : "subject";
+  const unit = wholeShard ? "shard" : "subject";
   const blocked = shards.reduce((sum, shard) => sum + (shard.blocked ?? 0), 0);
   const deadLetter = (record: BlockingRecord) => (
     <Action
@@ -24,7 +24,7 @@ export function Ordering({ queue }: { queue: Queue }): JSX.Element | null {
       tone="danger"
       needs={[["group.consume", queue.name, queue.group]]}
       title={`Dead-letter record ${idOf(record)}?`}
-      effect={`The group skips this record, and delivers the later records of its ${lane}.`}
+      effect={`The group skips this record, and delivers the later records of its ${unit}.`}
       command={() =>
         command("group", "dead-letters", "create", queue.name, queue.group, idOf(record))}
       run={async () => {
@@ -40,9 +40,9 @@ export function Ordering({ queue }: { queue: Queue }): JSX.Element | null {
     <Card title="Delivery">
       <Details
         of={{
-          Order: ordered ? `One record of a ${lane} at a time` : "None",
+          Order: ordered ? `One record of a ${unit} at a time` : "None",
           Subjects: subjects?.join(", ") ?? "All records",
-          ...ordered && { [`Blocked ${lane}s`]: count(blocked) },
+          ...ordered && { [`Blocked ${unit}s`]: count(blocked) },
         }}
       />
       {blocked > 0 && (

@@ -5,7 +5,7 @@
 import type { Disk, DiskFile } from "../../disk/disk.ts";
 import { readAll } from "../../disk/whole_file.ts";
 import { writeAll } from "../../disk/write_all.ts";
-import { BLOCK_BYTES, BLOCK_RECORDS, KeyBlock, outgrowsLanes } from "../../format/key_block.ts";
+import { BLOCK_BYTES, BLOCK_RECORDS, KeyBlock, outgrowsHash } from "../../format/key_block.ts";
 import { prefixHash } from "../../format/prefix_table.ts";
 import { RecordCursor } from "../../format/record.ts";
 import type { IndexEntry } from "../../format/sparse_index.ts";
@@ -71,7 +71,7 @@ export class KeyedRead {
     this.#cuts = state.cuts;
     const hashes = filters.length > MAX_PREFIXES ? [null] : filters.map(prefixHash);
     this.#prefixes = hashes.every((hash) => hash !== null) ? hashes : null;
-    this.#isDeep = filters.some(outgrowsLanes);
+    this.#isDeep = filters.some(outgrowsHash);
   }
 
   /** Whether the page must end, even if it is empty. */

@@ -14,7 +14,7 @@ const READ_BYTES = 8 * 1024;
 const TYPE_LETTER_AT = HEADER_BYTES + '{"type":"cache_'.length;
 
 /** One QUIC stream that sends cache requests, one at a time. */
-class Lane {
+class Requester {
   readonly #requests: readonly Uint8Array<ArrayBuffer>[];
   readonly #marker: number;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
@@ -86,16 +86,16 @@ class Lane {
   }
 }
 
-/** Encodes one request for each key that is assigned to stream number `lane`. */
+/** Encodes one request for each key that is assigned to stream number `streamIndex`. */
 function requestsOf(
   cell: CacheCell,
   target: Target,
-  lane: number,
+  streamIndex: number,
 ): Uint8Array<ArrayBuffer>[] {
   const { tenant: tenant_id, namespace, cache } = target;
   const value = new Uint8Array(cell.payloadBytes).fill(0x61).toBase64();
   const requests: Uint8Array<ArrayBuffer>[] = [];
-  for (let index = lane; index < KEY_COUNT; index += cell.streams) {
+  for (let index = streamIndex; index < KEY_COUNT; index += cell.streams) {
     const key = cell.operation === "miss" ? `no-${cacheKey(index)}` : cacheKey(index);
     const scope = { tenant_id, namespace, cache, key };
     const request_id = 10_000 + index;
@@ -111,31 +111,31 @@ function requestsOf(
 /** Opens the workload's streams, writes every key once and warms up. */
 export async function prepareSpread(cell: CacheCell, target: Target): Promise<PreparedLoad> {
   const connection = await connect(target, Deno.readTextFileSync(target.caFile ?? ""));
-  const open = async (operation: CacheCell["operation"]): Promise<Lane[]> => {
-    const lanes: Lane[] = [];
+  const open = async (operation: CacheCell["operation"]): Promise<Requester[]> => {
+    const requesters: Requester[] = [];
     for (let index = 0; index < cell.streams; index++) {
       const requests = requestsOf({ ...cell, operation }, target, index);
       const stream = await connection.createBidirectionalStream();
-      const lane = new Lane(stream, requests, operation === "put" ? "o" : "v");
-      await lane.authenticate(target);
-      lanes.push(lane);
+      const requester = new Requester(stream, requests, operation === "put" ? "o" : "v");
+      await requester.authenticate(target);
+      requesters.push(requester);
     }
-    return lanes;
+    return requesters;
   };
-  const run = async (lanes: Lane[], durationMs: number): Promise<LoadResult> => {
+  const run = async (requesters: Requester[], durationMs: number): Promise<LoadResult> => {
     const samples = new Samples();
     const started = performance.now();
     const until = started + durationMs;
-    const counts = await Promise.all(lanes.map((lane) => lane.run(until, samples)));
+    const counts = await Promise.all(requesters.map((requester) => requester.run(until, samples)));
     const elapsedMs = performance.now() - started;
     const completed = counts.reduce((sum, count) => sum + count, 0);
     return { completed, expected: completed, elapsedMs, ...samples.summary() };
   };
   await run(await open("put"), 300);
-  const lanes = await open(cell.operation);
-  await run(lanes, 200);
+  const requesters = await open(cell.operation);
+  await run(requesters, 200);
   return {
-    run: () => run(lanes, cell.durationMs),
+    run: () => run(requesters, cell.durationMs),
     finish: () => Promise.resolve(connection.close({ closeCode: 0, reason: "" })),
   };
 }

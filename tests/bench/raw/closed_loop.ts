@@ -25,7 +25,7 @@ export interface LoopPlan {
 /** A load that sends a new request for each response, on one connection; it can run repeatedly. */
 export class ClosedLoop {
   readonly #plan: LoopPlan;
-  readonly #lanes: Lane[] = [];
+  readonly #requesters: Requester[] = [];
 
   private constructor(plan: LoopPlan) {
     this.#plan = plan;
@@ -39,10 +39,10 @@ export class ClosedLoop {
       const stream = await connection.createBidirectionalStream();
       const writer = stream.writable.getWriter() as Writer;
       await writer.write(encodePreamble({ mode, requestBytes, answerBytes, count: 0 }));
-      const lane = new Lane(plan, writer);
-      readAll(stream.readable, READ_BYTES, (bytes) => lane.answered(bytes.byteLength))
-        .catch((error) => lane.fail(error));
-      loop.#lanes.push(lane);
+      const requester = new Requester(plan, writer);
+      readAll(stream.readable, READ_BYTES, (bytes) => requester.answered(bytes.byteLength))
+        .catch((error) => requester.fail(error));
+      loop.#requesters.push(requester);
     }
     return loop;
   }
@@ -52,8 +52,10 @@ export class ClosedLoop {
     const samples = new Samples();
     const started = performance.now();
     const until = plan.durationMs === undefined ? Infinity : started + plan.durationMs;
-    const share = Math.ceil((plan.total ?? Infinity) / this.#lanes.length);
-    const counts = await Promise.all(this.#lanes.map((lane) => lane.run(share, until, samples)));
+    const share = Math.ceil((plan.total ?? Infinity) / this.#requesters.length);
+    const counts = await Promise.all(
+      this.#requesters.map((requester) => requester.run(share, until, samples)),
+    );
     const elapsedMs = performance.now() - started;
     const completed = counts.reduce((sum, count) => sum + count, 0);
     return { completed, expected: completed, elapsedMs, ...samples.summary() };
@@ -61,7 +63,7 @@ export class ClosedLoop {
 }
 
 /** One stream on which the benchmark keeps a fixed number of requests in flight. */
-class Lane {
+class Requester {
   readonly #plan: LoopPlan;
   readonly #writer: Writer;
   readonly #requests: Uint8Array<ArrayBuffer>;
