@@ -14,7 +14,7 @@ export class ConnectionProgress {
   /** When the latest incoming frame that is still incomplete began to arrive; else `Infinity`. */
   downloadSinceMs = Infinity;
   /** When a request was last found waiting for a slow transfer. */
-  #delayedMs = -Infinity;
+  #heldUpMs = -Infinity;
   /** The shortest time in which a request got a response, and at most a second. */
   roundTripMs = 1000;
 
@@ -30,12 +30,12 @@ export class ConnectionProgress {
 
   /** Whether a slow transfer is using the connection. */
   isCongested(nowMs: number): boolean {
-    return this.#isDownloading(nowMs) || nowMs - this.#delayedMs < 4 * SLOW_MS;
+    return this.#isDownloading(nowMs) || nowMs - this.#heldUpMs < 4 * SLOW_MS;
   }
 
   /** Records that a response has been awaited since `sinceMs`. */
   awaits(sinceMs: number, nowMs: number): void {
-    if (this.partMs - sinceMs > this.roundTripMs + SLOW_MS) this.#delayedMs = nowMs;
+    if (this.partMs - sinceMs > this.roundTripMs + SLOW_MS) this.#heldUpMs = nowMs;
   }
 
   /** Records that a response took `elapsedMs`. */

@@ -95,7 +95,7 @@ export async function requeue(
 export async function makeDue(
   group: Group,
   offset: number,
-  from: "delayed" | "parked",
+  from: "retrying" | "parked",
 ): Promise<boolean> {
   const progress = group.forActions.progress();
   const isPromoted = progress.tracker.promote(offset, from);

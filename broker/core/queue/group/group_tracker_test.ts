@@ -1,4 +1,4 @@
-// Tests the limit on delayed records, nacks after a change of leader, suspended (parked) jobs, and
+// Tests the limit on retrying records, nacks after a change of leader, suspended (parked) jobs, and
 // that only listed transitions happen.
 
 import { assertEquals, assertThrows } from "@std/assert";
@@ -8,7 +8,7 @@ import { GroupTracker } from "./group_tracker.ts";
 const DELAY_MS = 1000;
 const MANY = 100_000;
 
-Deno.test("only a lack of memory keeps a group with many delayed records from new ones", () => {
+Deno.test("only a lack of memory keeps a group with many retrying records from new ones", () => {
   const tail = MANY + 10;
   const settings = { maxAttempts: 5, maxInFlight: MANY };
   let hasRoom = true;
@@ -73,7 +73,11 @@ Deno.test("an abandoned poll does not undo a nack or dead letter that has ended 
   tracker.release({ offset: 0 }, DELAY_MS, 0);
   tracker.bury(1);
   tracker.takeBack(claims, "refund");
-  assertEquals(claims.map(({ offset }) => tracker.stateOf(offset)), ["delayed", "buried", "ready"]);
+  assertEquals(claims.map(({ offset }) => tracker.stateOf(offset)), [
+    "retrying",
+    "buried",
+    "ready",
+  ]);
 });
 
 Deno.test("B15 a transition that is not listed is refused, and changes nothing", () => {

@@ -2,10 +2,10 @@
 
 import { SortedRows } from "../../sorted_rows.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
-import type { DelayedJob, ParkedJob } from "./job_state.ts";
+import type { ParkedJob, RetryingJob } from "./job_state.ts";
 
 export class HeldIndex {
-  readonly delayed: SortedRows<readonly [offset: number]> = new SortedRows(1);
+  readonly retrying: SortedRows<readonly [offset: number]> = new SortedRows(1);
   readonly parked: SortedRows<readonly [offset: number]> = new SortedRows(1);
   /** Both kinds, by the whole millisecond of the monotonic clock in which they are due. */
   readonly byDue: SortedRows<readonly [untilMs: number, offset: number]> = new SortedRows(2, 2);
@@ -14,12 +14,12 @@ export class HeldIndex {
   /** Splits of `#skipped` since it was last emptied, which keeps it as small as the index. */
   #splits = 0;
 
-  add(offset: number, { state, untilMs }: DelayedJob | ParkedJob): void {
+  add(offset: number, { state, untilMs }: RetryingJob | ParkedJob): void {
     this[state].set([offset]);
     this.byDue.set([Math.ceil(untilMs), offset]);
   }
 
-  delete(offset: number, { state, untilMs }: DelayedJob | ParkedJob): void {
+  delete(offset: number, { state, untilMs }: RetryingJob | ParkedJob): void {
     this[state].delete(offset);
     this.byDue.delete(Math.ceil(untilMs), offset);
     this.reopen(offset);
@@ -40,7 +40,7 @@ export class HeldIndex {
   skip(from: number, isDescending: boolean, unfinishedFrom: (offset: number) => number): number {
     for (let at = from;;) {
       const found = unfinishedFrom(this.#skipped.nearestGap(at, isDescending));
-      if (!this.delayed.has(found) && !this.parked.has(found)) return found;
+      if (!this.retrying.has(found) && !this.parked.has(found)) return found;
       this.#skipped.add(Math.min(from, found), Math.max(from, found) + 1);
       at = found;
     }

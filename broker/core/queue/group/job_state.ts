@@ -36,9 +36,9 @@ export interface ClaimedJob {
   timeoutBackoffMs: number | undefined;
 }
 
-/** The record is in back-off. */
-export interface DelayedJob {
-  readonly state: "delayed";
+/** The record is in back-off: its consumer has returned it with a delay. */
+export interface RetryingJob {
+  readonly state: "retrying";
   readonly attempts: number;
   readonly untilMs: number;
   /** Whether the other jobs with the same key also wait until the delay ends. */
@@ -74,7 +74,7 @@ export interface BuriedJob {
 }
 
 /** The state of an unfinished record that the next poll cannot simply take. */
-export type Held = ClaimedJob | DelayedJob | ParkedJob | LostJob | BuriedJob;
+export type Held = ClaimedJob | RetryingJob | ParkedJob | LostJob | BuriedJob;
 
 /** A read-only view of a held record. */
 export type HeldView = Readonly<Held>;
@@ -88,7 +88,7 @@ export type TrackedJob =
 
 export type TrackedState = TrackedJob["state"];
 
-const OPEN = ["claimed", "ready", "delayed", "parked", "lost", "buried"] as const;
+const OPEN = ["claimed", "ready", "retrying", "parked", "lost", "buried"] as const;
 
 const TRANSITIONS = {
   deliver: { from: ["ready", "lost"], to: ["claimed", "buried"] },
@@ -96,22 +96,22 @@ const TRANSITIONS = {
   withdraw: { from: ["claimed"], to: ["ready", "lost"] },
   send: { from: ["claimed"], to: ["claimed"] },
   extend: { from: ["claimed"], to: ["claimed"] },
-  lapse: { from: ["claimed"], to: ["ready", "lost", "buried", "delayed"] },
+  lapse: { from: ["claimed"], to: ["ready", "lost", "buried", "retrying"] },
   refund: { from: ["claimed", "ready"], to: ["ready", "lost"] },
   nack: {
-    from: ["claimed", "ready", "delayed", "parked", "lost"],
-    to: ["ready", "delayed", "buried"],
+    from: ["claimed", "ready", "retrying", "parked", "lost"],
+    to: ["ready", "retrying", "buried"],
   },
-  park: { from: ["claimed", "lost"], to: ["parked", "delayed", "ready"] },
+  park: { from: ["claimed", "lost"], to: ["parked", "retrying", "ready"] },
   wake: { from: ["parked"], to: ["ready"] },
-  promote: { from: ["delayed", "parked"], to: ["ready"] },
-  due: { from: ["delayed", "parked"], to: ["ready"] },
+  promote: { from: ["retrying", "parked"], to: ["ready"] },
+  due: { from: ["retrying", "parked"], to: ["ready"] },
   bury: { from: OPEN, to: ["buried"] },
   unbury: { from: ["buried"], to: ["ready"] },
   finish: { from: [...OPEN, "finished"], to: ["finished"] },
   redrive: { from: ["finished"], to: ["ready"] },
   trim: { from: ["ready"], to: ["ready"] },
-  restore: { from: ["ready", "finished"], to: ["ready", "claimed", "delayed", "parked", "lost"] },
+  restore: { from: ["ready", "finished"], to: ["ready", "claimed", "retrying", "parked", "lost"] },
 } as const satisfies Record<string, Rule>;
 
 interface Rule {
@@ -136,7 +136,7 @@ const REPORTED = {
   lost: "waiting",
   claimed: "active",
   buried: "active",
-  delayed: "retrying",
+  retrying: "retrying",
   parked: "parked",
 } as const;
 

@@ -64,7 +64,7 @@ test("QU40, QU41 a nack and an expired claim each wake a waiting poll", 2, async
   assertEquals(second.result, "0#2");
 });
 
-test("a delayed nack wakes a waiting poll when the delay ends", 1, async (world) => {
+test("a nack with a delay wakes a waiting poll when the delay ends", 1, async (world) => {
   await world.poll(1);
   const poll = new Poll(world);
   await settled();

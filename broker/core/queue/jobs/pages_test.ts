@@ -108,13 +108,13 @@ Deno.test("counts and pages examine no more jobs in a larger queue", async () =>
     };
     await inspect();
     let reads = 0;
-    const { tracker, tracker: { timed: { delayed } } } = group.forActions.progress();
+    const { tracker, tracker: { timed: { retrying } } } = group.forActions.progress();
     for (const held of tracker.held.values()) {
       const { state } = held;
       Object.defineProperty(held, "state", { get: () => (reads++, state) });
     }
-    const [has, runs] = [delayed.has.bind(delayed), tracker.unfinishedRuns.bind(tracker)];
-    delayed.has = (offset) => (reads++, has(offset));
+    const [has, runs] = [retrying.has.bind(retrying), tracker.unfinishedRuns.bind(tracker)];
+    retrying.has = (offset) => (reads++, has(offset));
     tracker.unfinishedRuns = (...range) => (reads += runs(...range).length, runs(...range));
     await inspect();
     return reads;

@@ -3,7 +3,7 @@
 // consumers and for job workers with durable claims.
 
 interface Entry {
-  state: "unseen" | "claimed" | "delayed" | "parked" | "lost" | "owed" | "finished";
+  state: "unseen" | "claimed" | "retrying" | "parked" | "lost" | "owed" | "finished";
   attempts: number;
   untilMs: number;
   /** Whether the record was nacked or timed out, so that a restart must redeliver it first. */
@@ -153,7 +153,7 @@ export class GroupModel {
     if (isInherited) entry.attempts++;
     else if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return STALE;
     if (entry.attempts >= this.#settings.maxAttempts && !awaitsPoll) return this.deadLetter(offset);
-    entry.state = delayMs === 0 ? "owed" : "delayed";
+    entry.state = delayMs === 0 ? "owed" : "retrying";
     entry.hasParked = false;
     entry.isRetried = true;
     entry.untilMs = nowMs + delayMs;
@@ -243,7 +243,7 @@ export class GroupModel {
     const entry = this.#entries[claim.offset]!;
     entry.awaited = wakes || Infinity;
     const isWoken = wakes && (entry.state === "lost" || entry.wakes! >= wakes);
-    entry.state = isWoken || delayMs === 0 ? "owed" : wakes === undefined ? "delayed" : "parked";
+    entry.state = isWoken || delayMs === 0 ? "owed" : wakes === undefined ? "retrying" : "parked";
     entry.attempts = claim.attempts - 1;
     entry.hasSteps = true;
     entry.hasParked = wakes !== undefined || (delayMs === 0 && entry.hasParked === true);
@@ -289,7 +289,7 @@ export class GroupModel {
     return this.#entries.map(({ state, letter, claim }) => {
       if (state === "finished") return letter ?? state;
       if (state === "claimed") return claim?.isPrefetched ? "waiting" : "active";
-      return state === "delayed" ? "retrying" : state === "parked" ? state : "waiting";
+      return state === "retrying" || state === "parked" ? state : "waiting";
     });
   }
 
@@ -322,11 +322,11 @@ export class GroupModel {
     const byEnd = [...this.#byBackOff].sort((one, other) => one.untilMs - other.untilMs);
     for (const entry of byEnd.filter(({ untilMs }) => untilMs <= nowMs)) {
       if (entry.state === "parked") this.#moveLast(entry);
-      if (entry.state === "delayed" && this.#isQueue) this.#moveLast(entry, this.tail);
+      if (entry.state === "retrying" && this.#isQueue) this.#moveLast(entry, this.tail);
     }
     for (const entry of this.#entries) {
       const { state, claim } = entry;
-      if (!["claimed", "delayed", "parked"].includes(state) || entry.untilMs > nowMs) continue;
+      if (!["claimed", "retrying", "parked"].includes(state) || entry.untilMs > nowMs) continue;
       const isWorkers = state === "claimed" && claim !== undefined;
       if (isWorkers && !claim.hasStarted) entry.attempts--;
       if (state === "claimed" && entry.attempts >= this.#settings.maxAttempts) {
