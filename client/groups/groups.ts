@@ -6,9 +6,10 @@ import { clientClosed } from "../errors/broker_failure.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
+import { ClaimExtensions } from "./claim_extensions.ts";
 import { GroupStreams } from "./group_streams.ts";
 import { Polls } from "./polls.ts";
-import { Settles } from "./settles.ts";
+import { RequestSender } from "./request_sender.ts";
 import { type ClaimWorker, POLLS_END_MS } from "./worker/worker.ts";
 import type { GroupWorker } from "./worker/worker_types.ts";
 
@@ -19,7 +20,8 @@ const TIMEOUT_SHARE = 0.8;
 export class Groups {
   readonly context: LeaderContext;
   readonly queries: Queries;
-  readonly settles: Settles;
+  readonly sender: RequestSender;
+  readonly extensions: ClaimExtensions;
   readonly polls: Polls;
   /**
    * The streams that acks, nacks and non-waiting polls share, so that an ack and the next poll go
@@ -32,8 +34,9 @@ export class Groups {
     this.context = context;
     this.queries = queries;
     this.#streams = new GroupStreams(context);
-    this.settles = new Settles(context, this.#streams);
-    this.polls = new Polls(context, this.settles, this.#streams);
+    this.sender = new RequestSender(context, this.#streams);
+    this.extensions = new ClaimExtensions(this.sender, this.#streams);
+    this.polls = new Polls(context, this.sender, this.#streams);
   }
 
   /** Refuses a call on a closed client. @throws {ClosedError} */
@@ -64,7 +67,7 @@ export class Groups {
 
   /** Ends stalled and idle streams, and detects overdue polls. */
   sweep(nowMs: number): void {
-    this.settles.sweep();
+    this.extensions.sweep();
     this.#streams.sweep(nowMs);
     this.polls.sweep(nowMs);
   }
@@ -80,7 +83,7 @@ export class Groups {
   /** Stops all workers; resolves once all their claims are settled. */
   async drained(): Promise<void> {
     await Promise.all([this.stopWorkers(), this.#pollsEnded()]);
-    await this.settles.drained();
+    await this.sender.drained();
   }
 
   /** Lets the workers take no further records, and resolves once they have stopped. */
@@ -97,7 +100,7 @@ export class Groups {
 
   /** Rejects further acks and nacks, and stops waiting for handlers. */
   close(): void {
-    this.settles.close();
+    this.sender.close();
     this.#cancelWaits();
   }
 

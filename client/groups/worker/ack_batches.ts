@@ -5,7 +5,7 @@ import { JOB_LIMITS, type JobAck } from "@felix/wire";
 import type { AckOutcome } from "../claim_types.ts";
 import { groupFields, type GroupScope } from "../group_scope.ts";
 import { type Delivery, logField } from "../settle_request.ts";
-import type { Settles } from "../settles.ts";
+import type { RequestSender } from "../request_sender.ts";
 
 /** A batch accepts no more acks once its job results total this many bytes. */
 const MAX_RESULT_BYTES = 256 * 1024;
@@ -25,13 +25,13 @@ interface Batch {
 }
 
 export class AckBatches {
-  readonly #settles: Settles;
+  readonly #sender: RequestSender;
   readonly #scope: GroupScope;
   /** The unsent batch of each shard. */
   readonly #open: (Batch | undefined)[] = [];
 
-  constructor(settles: Settles, scope: GroupScope) {
-    this.#settles = settles;
+  constructor(sender: RequestSender, scope: GroupScope) {
+    this.#sender = sender;
     this.#scope = scope;
   }
 
@@ -53,7 +53,7 @@ export class AckBatches {
     const acks = [] as JobAck[];
     const isDone = whileGrowing(acks).then(() => {
       if (this.#open[shard]?.acks === acks) this.#open[shard] = undefined;
-      return this.#settles.settle({
+      return this.#sender.ask({
         operation: "group.ack",
         scope,
         shard,

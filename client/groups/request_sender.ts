@@ -1,5 +1,6 @@
-// Settles claims and adds jobs, for all groups of one client. Requests for one shard are written
-// directly to one stream; only one that fails there takes the slower path to the shard's leader.
+// Sends the requests that share a shard's group stream, such as adds, lookups and acks, for all
+// groups and queues of one client. A request is written directly to that stream; only one that
+// fails there takes the slower path to the shard's leader.
 // Every request is safe to send twice, unless it has `isSentOnce`.
 
 import { Call, type CallWork } from "../call/call.ts";
@@ -14,7 +15,7 @@ import { groupResource } from "./group_scope.ts";
 import type { GroupAnswer, GroupStream, StreamRequest } from "./group_stream.ts";
 import type { GroupStreams } from "./group_streams.ts";
 
-class SettleWork implements CallWork {
+class RequestWork implements CallWork {
   constructor(readonly request: StreamRequest) {}
 
   get effect(): CallWork["effect"] {
@@ -39,14 +40,12 @@ class SettleWork implements CallWork {
   }
 }
 
-export type SettleCall = Call<SettleWork, GroupAnswer>;
+export type RequestCall = Call<RequestWork, GroupAnswer>;
 
-/** Sends the requests that settle (ack, nack or dead-letter) claims, for all groups. */
-export class Settles {
+/** Sends requests on the shards' group streams, and retries each until it is answered. */
+export class RequestSender {
   readonly #context: LeaderContext;
   readonly #streams: GroupStreams;
-  /** The unanswered extensions, each with the highest stream index that it has taken. */
-  readonly #extensions = new Map<SettleCall, number>();
   #closed = false;
   #unanswered = 0;
   #idle: (() => void)[] = [];
@@ -58,24 +57,31 @@ export class Settles {
 
   /**
    * Sends a request, retrying until it is answered.
-   * @throws {StaleClaimError} the claim is no longer this client's
+   * @throws {FelixError} the broker's refusal
    * @throws {OutcomeUnknownError} an attempt may have been applied
    */
-  async settle(request: StreamRequest, options: CallOptions = {}): Promise<GroupAnswer> {
-    checkTimeout(options.timeoutMs, request.operation);
-    options.signal?.throwIfAborted();
+  async ask(request: StreamRequest, options: CallOptions = {}): Promise<GroupAnswer> {
     const call = this.begin(request, options);
     this.send(call);
     return await call.promise;
   }
 
   /** Creates a request's call, which the caller must `send`. @throws {ClosedError} */
-  begin(request: StreamRequest, options: CallOptions, maxMs = Infinity): SettleCall {
+  begin(request: StreamRequest, options: CallOptions, maxMs = Infinity): RequestCall {
+    checkTimeout(options.timeoutMs, request.operation);
+    options.signal?.throwIfAborted();
     if (this.#closed) throw clientClosed(request.operation);
     const { settings, clock, hooks } = this.#context.core;
     const timeoutMs = Math.min(settings.requestTimeoutMs, maxMs);
     this.#unanswered++;
-    return new Call(new SettleWork(request), options, timeoutMs, clock.now(), this.#settled, hooks);
+    return new Call(
+      new RequestWork(request),
+      options,
+      timeoutMs,
+      clock.now(),
+      this.#settled,
+      hooks,
+    );
   }
 
   /** The stream that `send` would write a shard's request to at once, if any. */
@@ -84,13 +90,10 @@ export class Settles {
   }
 
   /** Sends a call's request. Only a first attempt on `streamOf` does not wait for `turn`. */
-  send(call: SettleCall, turn?: Promise<void>): void {
+  send(call: RequestCall, turn?: Promise<void>): void {
     const { request } = call.work;
     const broker = this.#streams.brokerOf(request.scope, request.shard);
     const stream = broker && this.#streams.ready(broker, request);
-    if (request.answer === "group_extended" && broker !== null && !call.isDone) {
-      this.#extensions.set(call, this.#streams.indexOf(broker, request));
-    }
     if (broker === null || stream === null) {
       return turn ? void turn.then(() => this.#toLeader(call)) : this.#toLeader(call);
     }
@@ -111,19 +114,6 @@ export class Settles {
     }
   }
 
-  /** Repeats the extensions for which a better stream has come up. The first success counts. */
-  sweep(): void {
-    for (const [call, taken] of this.#extensions) {
-      const { request } = call.work;
-      const broker = this.#streams.brokerOf(request.scope, request.shard);
-      if (broker === null) continue;
-      const index = this.#streams.indexOf(broker, request);
-      if (index <= taken) continue;
-      this.#extensions.set(call, index);
-      this.#repeat(broker, call).catch(() => undefined);
-    }
-  }
-
   /** Resolves once no request is pending. */
   drained(): Promise<void> {
     if (this.#unanswered === 0) return Promise.resolve();
@@ -131,23 +121,15 @@ export class Settles {
   }
 
   /**
-   * Rejects further acks, nacks and adds. Until this call, a closing client can still send them, so
+   * Rejects further requests. Until this call, a closing client can still send them, so
    * that its workers can finish.
    */
   close(): void {
     this.#closed = true;
   }
 
-  async #repeat(broker: Broker, call: SettleCall): Promise<void> {
-    const { request } = call.work;
-    const stream = await this.#streams.take(broker, request);
-    if (call.isDone) return;
-    const answer = await stream.ask(request);
-    if (!(answer instanceof Redirect)) call.succeed(answer);
-  }
-
   #toLeader(
-    call: SettleCall,
+    call: RequestCall,
     first?: { broker: Broker; result: unknown; hasWaited?: boolean },
   ): void {
     const { operation, resource, request } = call.work;
@@ -160,9 +142,8 @@ export class Settles {
     sendToLeader(this.#context, call, { operation, resource, route, shard, ask }, first);
   }
 
-  readonly #settled = (call: SettleCall): void => {
+  readonly #settled = (call: RequestCall): void => {
     this.#context.core.calls.delete(call);
-    if (this.#extensions.size > 0) this.#extensions.delete(call);
     if (--this.#unanswered > 0 || this.#idle.length === 0) return;
     for (const resolve of this.#idle.splice(0)) resolve();
   };
