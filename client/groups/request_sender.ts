@@ -46,8 +46,11 @@ export type RequestCall = Call<RequestWork, GroupAnswer>;
 export class RequestSender {
   readonly #context: LeaderContext;
   readonly #streams: GroupStreams;
+  /** Once set, no call begins, so `#unanswered` only falls. */
   #closed = false;
+  /** The calls that have begun and not settled. Each is sent once and counted out once (C4). */
   #unanswered = 0;
+  /** The callers of `drained`. Empty while `#unanswered` is 0. */
   #idle: (() => void)[] = [];
 
   constructor(context: LeaderContext, streams: GroupStreams) {
@@ -91,6 +94,7 @@ export class RequestSender {
 
   /** Sends a call's request. Only a first attempt on `streamOf` does not wait for `turn`. */
   send(call: RequestCall, turn?: Promise<void>): void {
+    if (call.attempts > 0) throw new RangeError(`C4: ${call.operation} was sent already`);
     const { request } = call.work;
     const broker = this.#streams.brokerOf(request.scope, request.shard);
     const stream = broker && this.#streams.ready(broker, request);
@@ -143,6 +147,7 @@ export class RequestSender {
   }
 
   readonly #settled = (call: RequestCall): void => {
+    if (this.#unanswered === 0) throw new RangeError(`C4: ${call.operation} was not counted`);
     this.#context.core.calls.delete(call);
     if (--this.#unanswered > 0 || this.#idle.length === 0) return;
     for (const resolve of this.#idle.splice(0)) resolve();

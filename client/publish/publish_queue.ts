@@ -47,18 +47,24 @@ export class PublishQueue implements CallQueue {
   /** Index of the publish stream to use when publishes go round robin. */
   readonly turn: number;
   viaOwner = false;
+  /** Never negative. All these frames went to one writer (C6). */
   inFlight = 0;
   overQuota: CallQueue["overQuota"] = null;
   readonly #host: QueueHost;
   #state: State = "open";
+  /** The list holds a call at most once. If it is empty, so are `#last` and `#cursor` (C5). */
   #first: PublishCall | null = null;
   #last: PublishCall | null = null;
   /** The next call to send. All calls before it have been sent. */
   #cursor: PublishCall | null = null;
-  /** How many calls in the list have `ack: "none"`. */
+  /** How many calls in the list have `ack: "none"`; 0 if the list is empty (C5). */
   #unacked = 0;
   /** Calls with `ack: "none"`, which pass the list while it is being retried. */
   readonly #passing: Deque<PublishCall> = new Deque();
+  /**
+   * Gets a new writer only while `inFlight` is 0 (C6). Otherwise a call on the new stream could
+   * overtake an earlier call on the old one.
+   */
   #writer: PublishWriter | null = null;
   /** The broker of the previous writer, unless that one is still open and only forwards. */
   #formerBroker: string | null = null;
@@ -66,7 +72,7 @@ export class PublishQueue implements CallQueue {
   #isRetry = false;
   /** Whether the writer is new. It gets one call even if the route has changed meanwhile. */
   #isFresh = false;
-  /** Whether the queue is sending, or waits for a writer. */
+  /** Whether the queue is sending, or waits for a writer. Meanwhile `advance` does nothing. */
   #isBusy = false;
   #stopTimer: (() => void) | null = null;
 
@@ -107,6 +113,9 @@ export class PublishQueue implements CallQueue {
     if (work.ack === 0) this.#unacked--;
     work.previous = null;
     work.next = null;
+    if (this.#first === null && (this.#cursor !== null || this.#unacked !== 0)) {
+      throw new RangeError(`C5: the empty queue of ${this.scope.resource} still refers to a call`);
+    }
   }
 
   stop(): void {
@@ -154,6 +163,9 @@ export class PublishQueue implements CallQueue {
   }
 
   #link(call: PublishCall): void {
+    if (call.work.previous !== null || this.#first === call) {
+      throw new RangeError(`C5: ${call.operation} is queued already`);
+    }
     call.work.previous = this.#last;
     if (this.#last === null) this.#first = call;
     else this.#last.work.next = call;
@@ -246,6 +258,9 @@ export class PublishQueue implements CallQueue {
     } catch (error) {
       this.distrust();
       this.#host.bindFailed(this, error);
+    }
+    if (this.inFlight !== 0) {
+      throw new RangeError(`C6: ${this.scope.resource} changed its writer with frames in flight`);
     }
     this.#isBusy = false;
     this.advance();
