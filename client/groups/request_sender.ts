@@ -1,7 +1,7 @@
 // Sends the requests that share a shard's group stream, such as adds, lookups and acks, for all
 // groups and queues of one client. A request is written directly to that stream; only one that
-// fails there takes the slower path to the shard's leader.
-// Every request is safe to send twice, unless it has `isSentOnce`.
+// fails there takes the slower path to the shard's leader. Every request is safe to send twice,
+// unless it has `isSentOnce`.
 
 import { Call, type CallWork } from "../call/call.ts";
 import { checkTimeout } from "../call/call_guard.ts";

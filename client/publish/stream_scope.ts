@@ -1,5 +1,5 @@
-// Per-stream publish state: encoded names, route and per-shard publish queues. Publishes
-// wait here, in order, until the route is known.
+// Per-stream publish state: encoded names, route and per-shard publish queues. Publishes wait here,
+// in order, until the route is known.
 
 import { ByteWriter, encodeScope } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
@@ -33,8 +33,8 @@ export class StreamScope<Call, Queue> {
   }
 
   /**
-   * Returns the publish queue for `shard`, which is `null` if the shard is unknown. With
-   * round robin, each `turn` (stream index) has its own queue; otherwise `turn` is 0.
+   * Returns the publish queue for `shard`, which is `null` if the shard is unknown. With round
+   * robin, each `turn` (stream index) has its own queue; otherwise `turn` is 0.
    */
   queue(shard: number | null, turn: number, make: () => Queue): Queue {
     const key = turn * 2 ** 32 + (shard ?? -1) + 1;

@@ -1,8 +1,7 @@
 // Finds high-priority jobs behind a large backlog (spec/jobs.md §4). The main scan loads jobs from
-// the log into subqueues by key, and pauses when those are full. The lookahead reads
-// on from there. Each level of priorities has its own cursor and quota, so a backlog cannot hide a
-// higher level. A job is queued (placed) only after all earlier waiting jobs with the same key.
-// Does no I/O.
+// the log into subqueues by key, and pauses when those are full. The lookahead reads on from there.
+// Each level of priorities has its own cursor and quota, so a backlog cannot hide a higher level. A
+// job is queued (placed) only after all earlier waiting jobs with the same key. Does no I/O.
 
 import { isWide, MAX_PRIORITY, NARROW_PRIORITIES } from "../journal/job_priority.ts";
 
@@ -14,8 +13,8 @@ const FILTER_BITS = 2 ** 25;
 export interface SubqueueJob {
   readonly offset: number;
   /**
-   * The id of the job's subqueue. It is the key's hash, or a negative number if the job has
-   * no key or the group ignores keys.
+   * The id of the job's subqueue. It is the key's hash, or a negative number if the job has no key
+   * or the group ignores keys.
    */
   readonly subqueue: number;
   readonly priority: number;
