@@ -247,15 +247,13 @@ export class Copier {
     const { id, writer, lastMicros, askedMs } = task;
     const { broker } = stream;
     const answeredMs = this.#clock.monotonicMs();
-    const reading = now_micros === undefined
-      ? null
-      : { nowMicros: Number(now_micros), askedMs, answeredMs };
-    if (reading !== null) task.clocks.read(broker, reading);
+    const reading = { nowMicros: Number(now_micros), askedMs, answeredMs };
+    task.clocks.read(broker, reading);
     const untilMicros = task.moment?.microsOn(broker, reading) ?? Infinity;
     const heldOf = ({ log }: BackupLog) => this.#held[id]!.find((each) => each.log === log);
     const elapsedMs = answeredMs - (this.#askedMs.get(id) ?? this.#startedMs);
     this.#askedMs.set(id, askedMs);
-    const isSteady = Number(steady_ms ?? Infinity) > elapsedMs;
+    const isSteady = Number(steady_ms) > elapsedMs;
     const isCut = untilMicros < Infinity && isSteady && !this.#unfinished.has(id) &&
       opened.every((log) => continues(log, heldOf(log)) && hasSameLeader(log, heldOf(log)));
     if (!isCut) this.#unfinished.add(id);

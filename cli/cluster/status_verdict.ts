@@ -194,7 +194,7 @@ function* fallbackFindings(state: ClusterState): Generator<Finding> {
     code: "checks_incomplete",
     severity: "notice",
     problem: "the control plane did not check replica lag, disks, clocks or certificates",
-    advice: "upgrade the control planes; until then, check the replicas",
+    advice: "try again; until then, check the replicas",
     command: "felix shard list",
   };
 }

@@ -37,7 +37,6 @@ export interface Features {
   finalize(name: string, options?: { dryRun?: boolean }): Promise<FinalizeReport>;
   /**
    * Enables permanently all features that a new cluster enables, and returns those that were off.
-   * Every `AdminClient` has this method.
    * @throws {AdminError} a serving broker lacks one of them, so none was enabled
    */
   finalizeAll(options?: { dryRun?: boolean }): Promise<{ readonly features: readonly string[] }>;

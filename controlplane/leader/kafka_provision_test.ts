@@ -88,7 +88,7 @@ Deno.test("each tenant gets a Kafka group cache once enough brokers can host it"
   assertEquals(caches(), [["t1", 3], ["t2", 3]]);
 });
 
-Deno.test("an upgraded cluster has no Kafka metadata until all its brokers support it", async () => {
+Deno.test("a cluster has no Kafka metadata until all its brokers support it", async () => {
   const { api, store, ask, provision, caches } = await open(registration(1, false, []));
   await ask(`POST ${STREAMS}`, TOPIC);
   await api.placement.pass();

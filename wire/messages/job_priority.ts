@@ -1,4 +1,5 @@
-// How a priority outside 0 to 7, a wide one, travels (spec/jobs.md §6). Rule: `priority` is then 65535.
+// How a priority outside 0 to 7, a wide one, travels (spec/jobs.md §6).
+// Rule: `priority` is then 65535.
 
 import type { JobContent } from "./messages_job.ts";
 

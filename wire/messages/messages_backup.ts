@@ -90,9 +90,9 @@ export interface BackupOpenedMessage {
   /** The shard's logs that have ever held a record. */
   readonly logs: readonly BackupLog[];
   /** The time that the broker would give to a record now. */
-  readonly now_micros?: bigint;
+  readonly now_micros: bigint;
   /** For how long the broker has run without its clock stepping back. */
-  readonly steady_ms?: bigint;
+  readonly steady_ms: bigint;
 }
 
 /** Asks for the next page of a snapshot; answered by a frame of records, or `ok` at the end. */

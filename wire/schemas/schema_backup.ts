@@ -11,8 +11,8 @@ export const BACKUP_MESSAGES: readonly MessageSchema[] = [
   message(
     "deno.backup_opened",
     required("logs", list(BACKUP_LOG)),
-    optional("now_micros", U64),
-    optional("steady_ms", U64),
+    required("now_micros", U64),
+    required("steady_ms", U64),
   ),
   message("deno.backup_read"),
   message("deno.restore_open", required("shard", BACKUP_SHARD), optional("bytes", U64)),

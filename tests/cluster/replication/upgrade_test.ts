@@ -135,7 +135,7 @@ Deno.test("a 0.1.0 cluster adds and removes replicas under load", async () => {
   }
 });
 
-Deno.test("a 0.1.0 cluster takes trims, commits and headers, and enables the baseline", async () => {
+Deno.test("a 0.1.0 cluster takes trims, commits and headers without a finalize", async () => {
   await using cluster = await startStored();
   const leader = await cluster.leaderOf("orders");
   const reasons = async () => {
