@@ -15,6 +15,8 @@ export const DENO_FEATURE_UPLOAD_PROGRESS = 0x20;
 export const DENO_FEATURE_KEY_ORDER = 0x80;
 /** Bit of `deno_features`: touches keep their order, and forwarded cache calls are reported. */
 export const DENO_FEATURE_CALL_ORDER = 0x400;
+/** Bit of `deno_features`: a cache response waits only for the earlier ones on its key. */
+export const DENO_FEATURE_ANSWERS_BY_KEY = 0x4000;
 /** The whole payload of a frame that reports an upload's progress. It answers no request. */
 const UPLOAD_PROGRESS = 2;
 

@@ -104,11 +104,6 @@ export interface ConnectOptions {
    * default true.
    */
   readonly tracing?: boolean;
-  /**
-   * Send a cache key's writes without waiting for its earlier touches; default false. A busy key is
-   * then faster, but a lost connection fails more of its writes and touches.
-   */
-  readonly pipelineTouches?: boolean;
   /** Default timeout of a call in milliseconds; default 30 000. */
   readonly requestTimeoutMs?: number;
   /** Milliseconds for the handshake and the first authentication; default 5000. */

@@ -49,7 +49,6 @@ export interface Settings {
   readonly eventRouterMaxPending: number;
   readonly ack: AckMode | undefined;
   readonly tracing: boolean;
-  readonly pipelineTouches: boolean;
   readonly offer: Offer;
   readonly subscribe: NonNullable<ConnectOptions["subscribe"]> & {
     readonly resumeDeadlineMs: number;
@@ -213,7 +212,6 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     discovery: options.discovery ?? true,
     ack,
     tracing: options.tracing ?? true,
-    pipelineTouches: options.pipelineTouches ?? false,
     offer: offerOf({
       ackOnCommit: options.publish?.ackOnCommit ?? false,
       publishers: options.publishers ?? false,

@@ -42,6 +42,22 @@ export class Deque<T> {
     return true;
   }
 
+  has(item: T): boolean {
+    return this.#items.includes(item, this.#head);
+  }
+
+  /** Removes the first item that matches. The cost depends only on the items before it. */
+  takeFirst(matches: (item: T) => boolean): T | undefined {
+    const items = this.#items;
+    let at = this.#head;
+    while (at < items.length && !matches(items[at] as T)) at++;
+    if (at === items.length) return undefined;
+    const item = items[at];
+    for (; at > this.#head; at--) items[at] = items[at - 1];
+    this.shift();
+    return item;
+  }
+
   /** Removes and returns all items. */
   takeAll(): T[] {
     const all = this.#items.slice(this.#head) as T[];

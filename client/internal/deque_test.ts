@@ -9,6 +9,7 @@ Deno.test("a deque behaves like an array", async () => {
     fc.record({ do: fc.constant("push" as const), value: fc.nat(50) }),
     fc.record({ do: fc.constant("shift" as const) }),
     fc.record({ do: fc.constant("remove" as const), value: fc.nat(50) }),
+    fc.record({ do: fc.constant("takeFirst" as const), value: fc.nat(50) }),
     fc.record({ do: fc.constant("takeAll" as const) }),
   );
   await fc.assert(fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
@@ -24,6 +25,11 @@ Deno.test("a deque behaves like an array", async () => {
         const at = model.indexOf(one.value);
         if (at >= 0) model.splice(at, 1);
         assertEquals(deque.remove(one.value), at >= 0);
+      } else if (one.do === "takeFirst") {
+        assertEquals(deque.has(one.value), model.includes(one.value));
+        const at = model.findIndex((item) => item >= one.value);
+        const taken = at < 0 ? undefined : model.splice(at, 1)[0];
+        assertEquals(deque.takeFirst((item) => item >= one.value), taken);
       } else {
         assertEquals(deque.takeAll(), model);
         model = [];

@@ -13,7 +13,7 @@ const ROUND_TRIP_MS = 200;
 const MINUTE = { ttlMs: 60_000 };
 
 /** A distant client whose cache streams are open, and a function that ends its connections. */
-async function startFar({ durable = true, pipelineTouches = false, isSettled = true } = {}) {
+async function startFar({ durable = true } = {}) {
   await using stack = new AsyncDisposableStack();
   const broker = stack.use(await DevBroker.start({ durable }));
   const path: Transport = broker.transportOver(new Path(ROUND_TRIP_MS));
@@ -25,17 +25,9 @@ async function startFar({ durable = true, pipelineTouches = false, isSettled = t
       return connection;
     },
   });
-  const client = stack.use(
-    await connectTo(broker, { transport, ...pipelineTouches && { pipelineTouches } }),
-  );
+  const client = stack.use(await connectTo(broker, { transport }));
   const cache = client.cache("wide");
   await cache.put("k", "old");
-  // The first touch uses the publish connection, until the one for requests is open.
-  await cache.touch("k", { ttlMs: null });
-  if (isSettled) {
-    await sleep(5 * ROUND_TRIP_MS);
-    await cache.touch("k", { ttlMs: null });
-  }
   const owned = stack.move();
   return {
     client,
@@ -88,42 +80,17 @@ testInMemory("a lost touch fails no get, and is sent again", async () => {
   assertEquals(await ended, ["ok", "ok", "ok"]);
 });
 
-testInMemory("a lost touch fails no write behind it, and is sent again first", async () => {
-  await using far = await startFar();
-  const { cache } = far;
-  const ended = outcomes([cache.touch("k", MINUTE), cache.get("k"), cache.put("k", "new")]);
-  await far.lose();
-  assertEquals(await ended, ["ok", "ok", "ok"]);
-  const entry = await cache.entry("k");
-  assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
-});
-
-for (const pipelineTouches of [false, true]) {
-  const mode = pipelineTouches ? "with pipelineTouches" : "by default";
-  testInMemory(`a touch lost on the publish connection is sent again first, ${mode}`, async () => {
-    await using far = await startFar({ pipelineTouches, isSettled: false });
-    const { cache } = far;
-    const ended = outcomes([cache.touch("k", MINUTE), cache.put("k", "new")]);
-    await far.lose();
-    assertEquals(await ended, ["ok", "ok"]);
-    const entry = await cache.entry("k");
-    assertEquals([entry?.text(), entry?.remainingMs], ["new", null]);
-  });
-}
-
-testInMemory("on a busy key too, lost touches and reads are repeated before a write", async () => {
+testInMemory("on a busy key too, lost touches and reads are repeated", async () => {
   await using far = await startFar();
   const { cache } = far;
   const request = () => [cache.touch("k", MINUTE), cache.get("k")];
-  const first = cache.get("k");
-  const ended = outcomes([...request(), ...request(), ...request(), cache.put("k", "new")]);
-  await first;
+  const ended = outcomes([...request(), ...request(), ...request()]);
   await far.lose();
-  assertEquals(await ended, Array(7).fill("ok"));
+  assertEquals(await ended, Array(6).fill("ok"));
 });
 
-testInMemory("with pipelineTouches, a lost touch is not repeated after a write", async () => {
-  await using far = await startFar({ pipelineTouches: true });
+testInMemory("a lost touch is not repeated after a write", async () => {
+  await using far = await startFar();
   const ended = outcomes([far.cache.touch("k", MINUTE), far.cache.put("k", "new")]);
   await far.lose();
   assertEquals(await ended, ["unknown", "unknown"]);
@@ -137,7 +104,6 @@ for (const durable of [true, false]) {
     await using far = await startFar({ durable });
     const { cache } = far;
     const request = () => [cache.touch("k", MINUTE), cache.getText("k")];
-    // Its response shows that the value is small.
     const first = cache.get("k");
     const early = Promise.all([...request(), ...request()]);
     const late = Promise.all([
@@ -164,15 +130,15 @@ testInMemory("the calls behind an abandoned touch travel together", async () => 
   assertLessOrEqual(performance.now() - startMs, 1.5 * ROUND_TRIP_MS);
 });
 
-testInMemory("no put overtakes a touch that has timed out on the publish connection", async () => {
+testInMemory("no put overtakes a touch that has timed out", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const path = broker.transportOver(new Path(ROUND_TRIP_MS));
   let upload = Promise.resolve();
-  let dials = 0;
-  // As in TCP's one queue, an upload delays all writes of the first connection.
+  // As in TCP's one queue, an upload delays all writes of the connections that are open.
+  let isOpen = true;
   const connect: Transport["connect"] = async (to) => {
     const connection = await path.connect(to);
-    if (dials++ > 0) return connection;
+    if (!isOpen) return connection;
     const open = connection.openBidirectional.bind(connection);
     connection.openBidirectional = async () => {
       const stream = await open();
@@ -189,6 +155,7 @@ testInMemory("no put overtakes a touch that has timed out on the publish connect
   const cache = client.cache("wide");
   await cache.put("k", "old");
   await cache.touch("other", MINUTE);
+  isOpen = false;
   upload = sleep(2000);
   assertEquals(await outcomes([cache.touch("k", { ...MINUTE, timeoutMs: 700 })]), ["unknown"]);
   await cache.put("k", "new");
@@ -203,28 +170,22 @@ testInMemory("close() waits for a touch", async () => {
   assertEquals(await touch, true);
 });
 
-// A value that has just grown is read among the touches, and that has to be noticed first.
-for (const [kind, afterMs] of [["large", 100], ["grown", 800]] as const) {
-  testInMemory(`the downloads of a touched ${kind} value hold up no other touch`, async () => {
-    await using broker = await DevBroker.start({ durable: true });
-    await using near = await connectTo(broker);
-    const grow = () => near.cache("wide").put("k", new Uint8Array(4_000_000));
-    const transport = broker.transportOver(new Path(ROUND_TRIP_MS / 2, 10_000_000));
-    await using client = await connectTo(broker, { transport });
-    const cache = client.cache("wide");
-    if (kind === "large") await grow();
-    await Promise.all([cache.touch("k", MINUTE), cache.get("other")]);
-    const first = kind === "grown" ? cache.get("k") : null;
-    const request = () => Promise.all([cache.touch("k", MINUTE), cache.get("k")]);
-    const downloads = Promise.all([request(), request()]);
-    await first?.then(grow);
-    await sleep(afterMs);
-    const startMs = performance.now();
-    await cache.touch("other", MINUTE);
-    assertLessOrEqual(performance.now() - startMs, 1000);
-    assertEquals((await downloads)[1][1]?.length, 4_000_000);
-  });
-}
+testInMemory("once a download is noticed, it holds up no touch of another key", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using near = await connectTo(broker);
+  await near.cache("wide").put("k", new Uint8Array(4_000_000));
+  const transport = broker.transportOver(new Path(ROUND_TRIP_MS / 2, 10_000_000));
+  await using client = await connectTo(broker, { transport });
+  const cache = client.cache("wide");
+  await Promise.all([cache.touch("k", MINUTE), cache.get("other")]);
+  const request = () => Promise.all([cache.touch("k", MINUTE), cache.get("k")]);
+  const downloads = Promise.all([request(), request()]);
+  await sleep(800);
+  const startMs = performance.now();
+  await cache.touch("other", MINUTE);
+  assertLessOrEqual(performance.now() - startMs, 1000);
+  assertEquals((await downloads)[1][1]?.length, 4_000_000);
+});
 
 testInMemory("getOrSet hits take about one round trip, with at most eight reads", async () => {
   await using far = await startFar();

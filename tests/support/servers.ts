@@ -180,6 +180,11 @@ export class DevBroker implements AsyncDisposable {
     return this.#machine!.transportOver(path);
   }
 
+  /** The disk of a broker that runs in memory. */
+  get disk(): MemoryMachine["disk"] {
+    return this.#machine!.disk;
+  }
+
   get port(): number {
     return Number(this.broker.slice(this.broker.lastIndexOf(":") + 1));
   }

@@ -2,6 +2,7 @@
 // (spec/wire.md §4.6). Keys share slots, so the memory is bounded; a request that is refused for
 // another key's failure only costs its client a round trip.
 
+import type { CacheKey } from "../output/ordered_answers.ts";
 import { type Refusal, retryOf } from "../refusal.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 
@@ -14,8 +15,7 @@ export const OUT_OF_TURN: Refusal = {
   message: "an earlier request on this key may have failed: send this one after it",
 };
 
-export interface KeyRequest {
-  readonly key: string;
+export interface KeyRequest extends CacheKey {
   readonly request_id?: bigint | undefined;
   readonly follows?: bigint;
 }

@@ -16,7 +16,7 @@ const never = () => new Promise<never>(() => {});
 function openStream() {
   const context = { wallMs: () => 0, metrics: { cache: {} } } as never;
   const outbox = { writer: new ByteWriter() } as never;
-  const answers = new OrderedAnswers(new AnswerBudget(), outbox, () => {});
+  const answers = new OrderedAnswers(new AnswerBudget(), outbox, () => {}, false);
   /** Sends requests until the stream reads no more; returns how many are pending. */
   const fill = (send: () => void) => {
     while (!answers.full) send();
@@ -30,11 +30,11 @@ for (const type of ["cache_get", "cache_delete"]) {
 
   Deno.test(`${type} is charged with the stored value, or with that of a pending put`, () => {
     for (const isStored of [true, false]) {
-      const { context, outbox, answers, fill } = openStream();
-      const requests = new LogCacheRequests(context, CLIENT, outbox, answers, new KeyOrder());
+      const { context, answers, fill } = openStream();
+      const requests = new LogCacheRequests(context, CLIENT, answers, new KeyOrder());
       const entryOf = () => isStored ? { bytes: VALUE.length } : undefined;
       const log = { entryOf, get: never, getInOrder: never, put: never, delete: never } as never;
-      if (!isStored) requests.put(log, "k", VALUE, null, 1n);
+      if (!isStored) requests.put(log, { ...NAMED, request_id: 1n }, VALUE, null);
       assertEquals(fill(() => requests.serve(request, log, true, never)), 4);
     }
   });

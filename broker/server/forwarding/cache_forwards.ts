@@ -82,17 +82,20 @@ export class CacheForwards {
     });
     const returnsValue = request.type === "cache_get" || request.type === "cache_delete";
     const bytes = ANSWER_BYTES + (returnsValue ? this.#valueBytes : forward.value.length);
-    this.#answers.add(bytes, work, (result) => {
-      if (result.kind === "refusal") return this.#fail(result.refusal);
+    const answer = (result: Forwarded): Message => {
+      if (result.kind === "refusal") return this.#refusal(result.refusal);
       if (returnsValue && result.kind === "cached") {
         this.#valueBytes = Math.max(result.value?.length ?? 0, this.#valueBytes >> 1);
       }
       this.#count(request, result);
       this.#nameLeader(shard, result.by);
-      encodeMessage(answerTo(request, result, mayRead), this.#outbox.writer);
-    }, (error) => {
+      return answerTo(request, result, mayRead);
+    };
+    const refuse = (error: unknown): never => {
       throw error;
-    });
+    };
+    const isWrite = request.type !== "cache_get" && request.type !== "counter_get";
+    this.#answers.addOnKey({ request, isWrite, bytes, work, answer, refuse });
   }
 
   async #send(
@@ -126,9 +129,9 @@ export class CacheForwards {
     }, this.#outbox.writer);
   }
 
-  #fail(refusal: Refusal): void {
+  #refusal(refusal: Refusal): Message {
     this.#context.metrics.cache.failed++;
-    encodeMessage(errorMessage(refusal, this.#client.readsCodes), this.#outbox.writer);
+    return errorMessage(refusal, this.#client.readsCodes);
   }
 
   /**

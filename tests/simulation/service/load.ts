@@ -25,9 +25,7 @@ export class SteadyLoad {
 
   /** Connects a client, times each kind of call alone, and starts the load. */
   static async start(cluster: SimulatedCluster, plan: Plan): Promise<SteadyLoad> {
-    // By default a put waits for the touches of its key, which cannot keep the pace of a busy key.
-    const pipelineTouches = plan.kinds.includes("touch") && plan.kinds.includes("put");
-    const client = await cluster.connect({ pipelineTouches, ...await seedOf(cluster, plan) });
+    const client = await cluster.connect(await seedOf(cluster, plan));
     let producer: IdempotentProducer;
     if (plan.kinds.includes("producer")) producer = await client.stream(RESOURCE).producer();
     const load = new SteadyLoad({ client, producer: () => producer });

@@ -120,7 +120,7 @@ export const SCENARIOS: Scenarios = {
     profile: ALONE,
     run: (cluster) => putBehindLostTouches(cluster, ["sessions"], (touch) => touch ? 500 : 900),
   },
-  "a touched key is still read while the disk hangs": {
+  "other keys are still read while touches wait for a hung disk": {
     profile: ALONE,
     async run(cluster) {
       await create(cluster, "cache", "sessions");
@@ -128,12 +128,12 @@ export const SCENARIOS: Scenarios = {
       const cache = client.cache("sessions");
       const { volume } = cluster.brokers[0]!;
       const limit = { timeoutMs: 500 };
-      await cache.put("session", "v");
+      await Promise.all([cache.put("session", "v"), cache.put("other", "v")]);
       let failedReads = 0;
       const calls: Promise<unknown>[] = [];
       for (let call = 0; call < 300; call++) {
         volume.isHung = call >= 50;
-        calls.push(cache.get("session", limit).catch(() => call >= 150 && failedReads++));
+        calls.push(cache.get("other", limit).catch(() => failedReads++));
         if (call % 10 === 0) {
           calls.push(cache.touch("session", { ttlMs: null, ...limit }).catch(() => {}));
         }
@@ -141,14 +141,14 @@ export const SCENARIOS: Scenarios = {
       }
       await Promise.all(calls);
       volume.isHung = false;
-      assertLess(failedReads, 15);
+      assertEquals(failedReads, 0);
     },
   },
   "a touch delays no read of another key": {
     profile: { syncMs: 200 },
     async run(cluster) {
       await create(cluster, "cache", "sessions");
-      await using client = await cluster.connect({ limits: { cacheInflight: 4 } });
+      await using client = await cluster.connect();
       const cache = client.cache("sessions");
       await Promise.all([cache.put("session", "v"), cache.put("other", "v")]);
       await cache.touch("session", { ttlMs: null });
@@ -164,23 +164,6 @@ export const SCENARIOS: Scenarios = {
         assertLess(performance.now() - startMs, 90);
       }
       await Promise.all(requests);
-    },
-  },
-  "a counter does not wait for the lost touches of an entry with its key": {
-    profile: ALONE,
-    async run(cluster) {
-      await create(cluster, "cache", "sessions");
-      await using client = await cluster.connect();
-      const [cache, counters] = [client.cache("sessions"), client.counters("sessions")];
-      await cache.put("session", "v");
-      await cache.touch("session", { ttlMs: null });
-      await counters.add("session", 1);
-      cluster.brokers[0]!.volume.slowMs = 50;
-      const touch = () => cache.touch("session", { ttlMs: 60_000, timeoutMs: 20 });
-      await Promise.allSettled(Array.from({ length: 3000 }, touch));
-      const startMs = performance.now();
-      await counters.add("session", 1);
-      assertLess(performance.now() - startMs, 150);
     },
   },
   "a shard without its quorum delays no touch of another": {
@@ -207,51 +190,6 @@ export const SCENARIOS: Scenarios = {
       assertEquals(results.map(({ status }) => status === "fulfilled"), keys.map(isHealthy));
     },
   },
-  "the streams for touches of many caches are limited, and most close afterwards": {
-    profile: ALONE,
-    async run(cluster) {
-      const names = Array.from({ length: 140 }, (_, index) => `sessions${index}`);
-      for (const name of names) await cluster.createCache(name);
-      await create(cluster, "cache", "last");
-      await using client = await cluster.connect();
-      const caches = names.map((name) => client.cache(name));
-      for (const cache of caches) await cache.put("session", "v");
-      const streams = () => client.connections().reduce((sum, { streams }) => sum + streams, 0);
-      await sleep(3000);
-      const before = streams();
-      const { volume } = cluster.brokers[0]!;
-      volume.isHung = true;
-      const touches = Promise.all(caches.map((cache) => cache.touch("session", { ttlMs: null })));
-      await sleep(1000);
-      assertEquals(streams() - before, 128);
-      volume.isHung = false;
-      assertEquals(await touches, names.map(() => true));
-      await sleep(3000);
-      assertEquals(streams() - before, 16);
-    },
-  },
-  "a distant client's first touch waits for no dial, and later ones for no publish": {
-    profile: ALONE,
-    async run(cluster) {
-      await create(cluster, "cache", "sessions");
-      moveAway(cluster, 100);
-      await using client = await cluster.connect();
-      const touch = () => client.cache("sessions").touch("session", { ttlMs: null });
-      const startMs = performance.now();
-      await touch();
-      assertLess(performance.now() - startMs, 350);
-      await sleep(2000);
-      await client.cache("sessions").stats();
-      await touch();
-      const used = client.connections().filter(({ streams }) => streams > 0);
-      assertEquals(used.map(({ role }) => role), ["event"]);
-      await sleep(500);
-      // The touch has taken the idle stream. Without a new one, this needs a third round trip.
-      const askedMs = performance.now();
-      await client.cache("sessions").stats();
-      assertLess(performance.now() - askedMs, 250);
-    },
-  },
   "a burst of touches needs one connection beside the first": {
     profile: ALONE,
     async run(cluster) {
@@ -262,37 +200,19 @@ export const SCENARIOS: Scenarios = {
       const touch = (_: unknown, key: number) => cache.touch(`session:${key}`, { ttlMs: null });
       await Promise.all(Array.from({ length: 100 }, touch));
       await sleep(1000);
-      assertEquals(client.connections().map(({ role }) => role).sort(), ["event", "publish"]);
+      assertEquals(client.connections().map(({ role }) => role).sort(), ["cache", "publish"]);
     },
   },
-  "idle streams for touches leave their connection to subscriptions": {
-    profile: ALONE,
-    async run(cluster) {
-      await create(cluster, "stream", "orders");
-      await create(cluster, "cache", "sessions", { shards: 16 });
-      await using client = await cluster.connect();
-      const cache = client.cache("sessions");
-      const touch = (_: unknown, key: number) => cache.touch(`session:${key}`, { ttlMs: null });
-      await Promise.all(Array.from({ length: 100 }, touch));
-      for (let count = 0; count < 60; count++) await client.stream("orders").subscribe();
-      assertEquals(client.connections().filter(({ role }) => role === "event").length, 1);
-    },
-  },
-  "no put follows a touch on the publish connection": {
+  "a put travels with the touch before it": {
     profile: ALONE,
     async run(cluster) {
       await create(cluster, "cache", "sessions");
       moveAway(cluster, 100);
-      await using client = await cluster.connect({ pipelineTouches: true });
+      await using client = await cluster.connect();
       const cache = client.cache("sessions");
-      const gapMs = async () => {
-        const calls = [cache.touch("session", { ttlMs: null }), cache.put("session", "v")];
-        const ends = await Promise.all(calls.map((call) => call.then(() => performance.now())));
-        return ends[1]! - ends[0]!;
-      };
-      assertLess(100, await gapMs());
-      await sleep(2000);
-      assertLess(await gapMs(), 50);
+      const calls = [cache.touch("session", { ttlMs: null }), cache.put("session", "v")];
+      const ends = await Promise.all(calls.map((call) => call.then(() => performance.now())));
+      assertLess(ends[1]! - ends[0]!, 50);
     },
   },
   "a busy key follows its shard": { run: (cluster) => moveUnderLoad(cluster, 4, 10) },
