@@ -1,4 +1,5 @@
-// A pending response is charged with its value, so that a stream's gets cannot fill the memory.
+// A pending response is charged with its value, so that a stream's gets cannot fill the memory. A
+// get joins the log's queue of writes only if it must.
 
 import { ByteWriter } from "@felix/wire";
 import { assertEquals } from "@std/assert";
@@ -13,10 +14,10 @@ const NAMED = { tenant_id: "t", namespace: "n", cache: "c", key: "k" };
 const CLIENT = { features: 0 } as never;
 const never = () => new Promise<never>(() => {});
 
-function openStream() {
+function openStream(isByKey = false) {
   const context = { wallMs: () => 0, metrics: { cache: {} } } as never;
   const outbox = { writer: new ByteWriter() } as never;
-  const answers = new OrderedAnswers(new AnswerBudget(), outbox, () => {}, false);
+  const answers = new OrderedAnswers(new AnswerBudget(), outbox, () => {}, isByKey);
   /** Sends requests until the stream reads no more; returns how many are pending. */
   const fill = (send: () => void) => {
     while (!answers.full) send();
@@ -52,3 +53,23 @@ for (const type of ["cache_get", "cache_delete"]) {
     await answers.allAnswered();
   });
 }
+
+Deno.test("with answers by key, a get is read in order only behind a write of its key", () => {
+  const { context, answers } = openStream(true);
+  const requests = new LogCacheRequests(context, CLIENT, answers, new KeyOrder());
+  const reads: string[] = [];
+  const noting = (read: string) => () => {
+    reads.push(read);
+    return never();
+  };
+  const log = { entryOf() {}, get: noting("now"), getInOrder: noting("in order"), put: never };
+  const get = () => {
+    requests.serve({ ...NAMED, type: "cache_get" } as never, log as never, true, never);
+  };
+  requests.put(log as never, { ...NAMED, key: "other", request_id: 1n }, VALUE, null);
+  get();
+  get();
+  requests.put(log as never, { ...NAMED, request_id: 2n }, VALUE, null);
+  get();
+  assertEquals(reads, ["now", "now", "in order"]);
+});
