@@ -13,7 +13,6 @@ const CALLS: Record<string, (client: FelixClient, name: string) => Promise<unkno
   publish: (client, name) => client.stream(name).publish("x"),
   keyed: (client, name) => client.stream(name).publish("x", { key: "k" }),
   subscribe: (client, name) => client.stream(name).subscribe(),
-  sharded: (client, name) => client.stream(name).subscribeSharded(),
   routing: (client, name) => client.stream(name).routing(),
   poll: (client, name) => client.group(name, "g").poll({ waitMs: 0 }),
   seek: (client, name) => client.group(name, "g", { shards: 0 }).seek("earliest", { ifNew: true }),

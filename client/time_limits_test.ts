@@ -32,7 +32,6 @@ const CALLS: Record<string, (client: FelixClient, options: CallOptions) => Promi
   routing: (client, options) => client.stream("orders").routing(options),
   groups: (client, options) => client.stream("orders").groups(options),
   subscribe: (client, options) => client.stream("orders").subscribe(options),
-  subscribeSharded: (client, options) => client.stream("orders").subscribeSharded(options),
   "cache.get": (client, options) => client.cache("sessions").get("k", options),
   "cache.put": (client, options) => client.cache("sessions").put("k", "v", options),
   "cache.delete": (client, options) => client.cache("sessions").delete("k", options),

@@ -48,7 +48,6 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "stream.groups": ({ stream }, o) => stream.groups(o),
     "stream.producer": ({ stream }, o) => stream.producer(o),
     "stream.subscribe": ({ stream }, o) => stream.subscribe(o),
-    "stream.subscribeSharded": ({ stream }, o) => stream.subscribeSharded(o),
     "cache.get": ({ cache }, o, value) => cache.get(value, o),
     "cache.getText": ({ cache }, o) => cache.getText("k", o),
     "cache.entries": ({ cache }, o) => Array.fromAsync(cache.entries(o)),

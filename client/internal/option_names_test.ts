@@ -18,7 +18,7 @@ test("an unknown option warns once, and the call succeeds", async () => {
     await client.cache("c").put("k", "v", options as object);
   }
   await client.stream("s").publish("x", { zzzzzz: 1 } as object);
-  await using _subscription = await client.stream("s").subscribeSharded({ start: "earliest" });
+  await using _subscription = await client.stream("s").subscribe({ start: "earliest" });
   assertEquals(warnings, [
     "connect ignores the unknown option reconnect.attemps; did you mean attempts?",
     "cache.put ignores the unknown option ttl; did you mean ttlMs?",

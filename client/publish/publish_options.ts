@@ -4,7 +4,7 @@
 import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
-import type { StreamCheckpoint } from "../subscribe/sharded_types.ts";
+import type { StreamCheckpoint } from "../subscribe/checkpoint.ts";
 import type { AckMode, CallOptions, Offset } from "../types.ts";
 import type { RecordFields } from "./record_blocks.ts";
 

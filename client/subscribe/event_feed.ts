@@ -10,7 +10,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import type { Route } from "../routing/route.ts";
 import type { StartPosition } from "../types.ts";
 import { placeOf } from "./event.ts";
-import type { EventOrigin } from "./event.ts";
+import type { EventOrigin, ReceivedEvent } from "./event.ts";
 import { EventQueue } from "./event_queue.ts";
 import { EventReader } from "./event_reader.ts";
 import type { EventSink, IncomingBatch } from "./event_reader.ts";
@@ -35,13 +35,6 @@ export interface FeedStats {
   moves: number;
 }
 
-/** Called when a shard moves to another broker. */
-export type MoveListener = (move: {
-  readonly nodeId: string | null;
-  readonly addr: string | null;
-  readonly generation: bigint;
-}) => void;
-
 /** Fills the buffer of one subscription. */
 export class EventFeed implements EventSink, Follower<OpenSubscription> {
   readonly origin: EventOrigin;
@@ -53,8 +46,6 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   liveOffset: bigint | null = null;
   /** Called when events arrive or the feed ends. */
   onChange: () => void = () => undefined;
-  /** Called when the shard moves. */
-  onMoved: MoveListener = () => undefined;
   /** Whether reading is paused because the buffer is full. */
   paused = false;
   logId = "";
@@ -88,6 +79,8 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   #passed = 0n;
   /** The offset at which the latest event stream started. */
   #openedAt = 0n;
+  /** The event that the application received last. An event that was dropped is never this. */
+  #delivered: ReceivedEvent | null = null;
 
   /** Creates an unopened feed; `onEnded` is called once when it ends. */
   constructor(
@@ -126,6 +119,22 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
     return this.queue.size === 0 ? this.#passed = this.#position : this.#passed;
   }
 
+  /** The last offset that was delivered or, with filters, skipped. */
+  get position(): bigint | null {
+    const { passed } = this;
+    const last = this.#delivered?.offset ?? null;
+    return passed > (last ?? -1n) + 1n ? passed - 1n : last;
+  }
+
+  /**
+   * Where a new subscription continues; `null` without offsets. It never passes an event that is
+   * buffered, or that `close` has discarded.
+   */
+  get resumeOffset(): bigint | null {
+    const { position } = this;
+    return position === null ? this.startOffset : position + 1n;
+  }
+
   /** The lowest offset that can still leave the buffer. */
   get nextOffset(): bigint {
     const next = this.#gaps.next ?? 0n;
@@ -151,6 +160,15 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
     const failure = this.#failure;
     if (take) this.#failure = null;
     return failure;
+  }
+
+  /** Takes the next buffered event for the application. */
+  deliver(): ReceivedEvent | undefined {
+    const event = this.queue.take();
+    if (event === undefined) return undefined;
+    this.#delivered = event;
+    if (this.paused && this.queue.hasCapacity) this.resumeReading();
+    return event;
   }
 
   /** Resumes reading after the buffer has drained. */
@@ -315,13 +333,10 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
       case "refused":
         this.#end(end.kind === "refused" ? end.error : null);
         return false;
-      case "moved": {
-        const { node_id, addr, generation, resume_from } = end.message;
+      case "moved":
         this.stats.moves++;
-        this.#movedFrom = resume_from;
-        this.onMoved({ nodeId: node_id ?? null, addr: addr ?? null, generation });
+        this.#movedFrom = end.message.resume_from;
         break;
-      }
       case "lagged":
         this.#context.core.counters.subscribe.gaps++;
         if (this.#options.onGap === "throw") this.#lagged(end.resumeFrom);

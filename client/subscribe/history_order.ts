@@ -1,7 +1,7 @@
 // The order in which a subscription with `last` delivers the history of several shards: that of
 // `read` (spec/client.md §7.7). Rule: it waits only for a record that can still arrive.
 
-import type { StreamCheckpoint } from "./sharded_types.ts";
+import type { StreamCheckpoint } from "./checkpoint.ts";
 
 /** The places of the records that are still to be delivered, newest first. */
 export type HistoryOrder = (readonly [shard: number, offset: bigint])[];

@@ -36,6 +36,6 @@ export function checkOneShard(subjects: unknown, shardCount: number, operation: 
   if (subjects === undefined || shardCount === 1) return;
   const message =
     `an offset belongs to one shard, and the subjects can be in any of ${shardCount}` +
-    ": name the shard, use last, or resume subscribeSharded from a checkpoint";
+    ": name the shard, use last, or resume from a checkpoint";
   throw new InvalidArgumentError({ message, operation });
 }

@@ -5,6 +5,7 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import { isDate } from "../internal/realm.ts";
 import { requireOffset, requireTime } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
+import type { StreamCheckpoint } from "./checkpoint.ts";
 import { checkedFilters } from "./subjects.ts";
 
 /** The behavior when a subscription's client-side buffer is full. */
@@ -17,6 +18,11 @@ export interface SubscribeOptions extends CallOptions {
    * durable stream starts at its first record that was appended then or later, or else at its end.
    */
   readonly start?: StartPosition | Date;
+  /**
+   * Continues at a `checkpoint()` of this stream. `start` then applies only to the shards that the
+   * checkpoint lacks, and is required if there are any. Excludes `last` and an offset as `start`.
+   */
+  readonly resume?: StreamCheckpoint | undefined;
   /**
    * Starts with the newest records, this many over all shards and merged by append time, and
    * continues with new ones. Durable streams only; excludes `start` and `end`.

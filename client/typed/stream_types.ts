@@ -24,11 +24,6 @@ import type { RecordFields } from "../publish/record_blocks.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { PageOptions, StoredRecord, StreamPage } from "../stream/stream_page.ts";
 import type { FelixEvent } from "../subscribe/event.ts";
-import type {
-  ShardedSubscribeOptions,
-  ShardedSubscription,
-  ShardItem,
-} from "../subscribe/sharded_types.ts";
 import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
@@ -83,8 +78,6 @@ export interface TypedStream<Data, Input = Data> extends
   writable(options?: BatcherOptions): WritableStream<Input>;
   /** Subscribes to the stream. An invalid event is delivered too, and its `data` throws. */
   subscribe(options?: SubscribeOptions): Promise<TypedSubscription<Data>>;
-  /** Subscribes to several shards, with a checkpoint and the state of each shard. */
-  subscribeSharded(options?: ShardedSubscribeOptions): Promise<TypedShardedSubscription<Data>>;
   /** Returns a handle for a consumer group. */
   group(name: string, options?: StreamGroupOptions): TypedGroup<Data>;
 }
@@ -122,22 +115,6 @@ export interface TypedSubscription<Data>
   readBatch(max: number, options?: CallOptions): Promise<WithData<FelixEvent, Data>[]>;
   /** The events as a web stream. */
   readable(): ReadableStream<WithData<FelixEvent, Data>>;
-}
-
-/** A `ShardItem` of a typed stream. */
-export type TypedShardItem<Data> =
-  | Exclude<ShardItem, { type: "event" }>
-  | { readonly type: "event"; readonly shard: number; readonly event: WithData<FelixEvent, Data> };
-
-/** The `ShardedSubscription` of a typed stream. */
-export interface TypedShardedSubscription<Data>
-  extends
-    AsyncIterable<TypedShardItem<Data>>,
-    Omit<ShardedSubscription, "next" | "events" | keyof AsyncIterable<never>> {
-  /** The next item; `null` once the subscription has ended. */
-  next(options?: CallOptions): Promise<TypedShardItem<Data> | null>;
-  /** Only the events. */
-  events(): AsyncIterable<WithData<FelixEvent, Data>>;
 }
 
 /** The `GroupHandle` of a typed stream. */

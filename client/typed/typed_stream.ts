@@ -11,7 +11,6 @@ import type { IdempotentProducer } from "../publish/producer_types.ts";
 import type { PublishResult } from "../publish/publish_options.ts";
 import type { RecordLike } from "../publish/record_blocks.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
-import type { ShardedSubscription, ShardItem } from "../subscribe/sharded_types.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
 import type { CallOptions } from "../types.ts";
 import type * as types from "./stream_types.ts";
@@ -108,8 +107,6 @@ export function typedStream<Data>(
         });
       },
       subscribe: async (options) => typedSubscription(await stream.subscribe(options), decode),
-      subscribeSharded: async (options) =>
-        typedSharded(await stream.subscribeSharded(options), decode),
       group: (name, options) => typedGroup(stream.group(name, options), decode),
     } satisfies Partial<types.TypedStream<Data, unknown>>,
   );
@@ -167,30 +164,18 @@ function typedSubscription<Data>(
       next: (options) => events.next(options).then((event) => event && decode(event)),
       readBatch: async (max, options) =>
         await Promise.all((await events.readBatch(max, options)).map(decode)),
+      // A pipe would read ahead, and `checkpoint()` would then pass an event that nobody has read.
       readable: () =>
-        events.readable().pipeThrough(
-          new TransformStream({
-            transform: async (event, out) => out.enqueue(await decode(event)),
-          }),
-        ),
+        new ReadableStream({
+          async pull(controller) {
+            const event = await events.next();
+            if (event === null) controller.close();
+            else controller.enqueue(await decode(event));
+          },
+          cancel: () => events.close(),
+        }, { highWaterMark: 0 }),
       [Symbol.asyncIterator]: () => mapped(events, decode),
     } satisfies Partial<types.TypedSubscription<Data>>,
-  );
-}
-
-function typedSharded<Data>(
-  items: ShardedSubscription,
-  decode: Decode<Data>,
-): types.TypedShardedSubscription<Data> {
-  const convert = async (item: ShardItem): Promise<types.TypedShardItem<Data>> =>
-    item.type === "event" ? { ...item, event: await decode(item.event) } : item;
-  return overlay(
-    items,
-    {
-      next: (options) => items.next(options).then((item) => item && convert(item)),
-      events: () => mapped(items.events(), decode),
-      [Symbol.asyncIterator]: () => mapped(items, convert),
-    } satisfies Partial<types.TypedShardedSubscription<Data>>,
   );
 }
 

@@ -35,12 +35,12 @@ testWith("nginx", "a client reaches every broker of a cluster through nginx", as
     transport,
   });
   const wide = client.stream("wide");
-  await using subscription = await wide.subscribeSharded();
+  await using subscription = await wide.subscribe();
   const keys = Array.from({ length: 40 }, (_, index) => `key-${index}`);
   await Promise.all(keys.map((key) => wide.publish(key, { key })));
   const received = new Set<string>();
-  for await (const item of subscription) {
-    if (item.type === "event") received.add(item.event.text());
+  for await (const event of subscription) {
+    received.add(event.text());
     if (received.size === keys.length) break;
   }
   await poll(() => dialled.size >= urls.length, { what: "a connection to each broker" });

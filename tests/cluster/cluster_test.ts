@@ -44,8 +44,8 @@ class Traffic {
 /** Returns the records of all shards of a stream, sorted. */
 async function readAll(client: FelixClient, stream: string, count: number): Promise<string[]> {
   const texts: string[] = [];
-  await using subscription = await client.stream(stream).subscribeSharded({ start: "earliest" });
-  for await (const event of subscription.events()) {
+  await using subscription = await client.stream(stream).subscribe({ start: "earliest" });
+  for await (const event of subscription) {
     if (texts.push(event.text()) === count) break;
   }
   return texts.sort();

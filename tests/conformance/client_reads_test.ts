@@ -78,10 +78,10 @@ testsOnOneBroker("a position in another log", { durable: true }, {
     const events = client.stream("events");
     const { next, logId } = await events.read();
     await events.publish("a", { expectedOffset: next, logId });
-    await using first = await events.subscribeSharded();
+    await using first = await events.subscribe();
     const checkpoint = first.checkpoint();
     assertEquals(checkpoint.logIds, { 0: logId! });
-    await (await events.subscribeSharded({ resume: checkpoint })).close();
+    await (await events.subscribe({ resume: checkpoint })).close();
     const other = { expectedOffset: 1n, logId: "7" };
     for (
       const call of [
@@ -89,7 +89,7 @@ testsOnOneBroker("a position in another log", { durable: true }, {
         () => events.publish("b", other),
         () => events.commit("b", other),
         () => events.trim(1n, other),
-        () => events.subscribeSharded({ resume: { ...checkpoint, logIds: { 0: "7" } } }),
+        () => events.subscribe({ resume: { ...checkpoint, logIds: { 0: "7" } } }),
       ]
     ) assertEquals((await assertRejects(call, FelixError)).detail?.reason, "recreated");
     await assertRejects(() => events.publish("b", { logId }), InvalidArgumentError);

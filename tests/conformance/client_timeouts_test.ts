@@ -25,7 +25,6 @@ const CALLS: Record<string, (client: FelixClient, limit: CallOptions) => Promise
   "read by subject": (client, limit) => client.stream("events").read({ ...limit, subjects: ["a"] }),
   "read the last": (client, limit) => client.stream("events").read({ ...limit, last: 1 }),
   subscribe: (client, limit) => client.stream("events").subscribe(limit),
-  subscribeSharded: (client, limit) => client.stream("events").subscribeSharded(limit),
   get: (client, limit) => client.cache("sessions").get("a", limit),
   put: (client, limit) => client.cache("sessions").put("a", "1", limit),
   putIf: (client, limit) => client.cache("sessions").putIf("a", "1", "absent", limit),

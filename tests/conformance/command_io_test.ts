@@ -43,6 +43,7 @@ async function streams(felix: Felix, task: Felix): Promise<void> {
   await fails(task, 5, "pub nowhere hello");
   assertMatch(await done(task, "--version"), /^felix \d+\.\d+\.\d+\n$/);
   await fails(felix, 2, "sub wide --from 3");
+  await fails(felix, 2, "sub wide --shard 8");
   await done(felix, "stream commit wide paid --put a=1");
   const state = await felix("stream state wide a");
   assertEquals([state.code, state.out], [0, "1\n"]);

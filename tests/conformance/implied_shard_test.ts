@@ -42,7 +42,6 @@ const WARNED: readonly (readonly [Use, RegExp])[] = [
   [(stream) => stream.subscribe({ end: 1n }), /follows shard 0 only/],
   [(stream) => stream.state("a"), /state looks in shard 0 only: .*key/],
   [(stream) => trim(stream, {}), /trim removes records of shard 0 only/],
-  [(stream) => stream.subscribeSharded({ start: 1n }), /applies one offset .*resume/],
   [(stream) => stream.group("g").seek(1n), /seek applies one offset .*Date/],
 ];
 
@@ -55,8 +54,6 @@ const QUIET: readonly Use[] = [
   (stream) => stream.subscribe({ start: EPOCH }),
   (stream) => stream.state("a", { key: "k" }),
   (stream) => trim(stream, { shard: 0 }),
-  (stream) => stream.subscribeSharded({ start: 0n }),
-  (stream) => stream.subscribeSharded({ start: 1n, shards: [1] }),
   (stream) => stream.group("g").seek({ 0: 1n, 1: 1n }),
   (stream) => stream.group("g", { shards: 1 }).seek(1n),
 ];
@@ -108,13 +105,12 @@ Deno.test("a subscription starts at a Date in every shard", async () => {
   const stream = client.stream("s3");
   const time = await fillAroundTime(stream);
   const plain = await stream.subscribe({ start: time });
-  const sharded = await stream.subscribeSharded({ start: time });
-  const resumed = await stream.subscribeSharded({ start: time, resume: { 2: 1n } });
-  assertEquals(sharded.checkpoint().next, { 0: "1", 1: "2", 2: "3" });
+  const resume = { v: 1, stream: "s3", next: { 2: "2" } } as const;
+  const resumed = await stream.subscribe({ start: time, resume });
+  assertEquals(plain.checkpoint().next, { 0: "1", 1: "2", 2: "3" });
   await publishToAll(stream, "end");
   assertEquals(await untilEnds(plain), ["0:new", "1:new"]);
-  assertEquals(await untilEnds(sharded.events()), ["0:new", "1:new"]);
-  assertEquals(await untilEnds(resumed.events()), ["0:new", "1:new", "2:old"]);
+  assertEquals(await untilEnds(resumed), ["0:new", "1:new", "2:old"]);
   await assertRejects(() => stream.subscribe({ start: new Date(NaN) }), InvalidArgumentError);
   await assertRejects(() => stream.subscribe({ start: time, last: 1 }), InvalidArgumentError);
 });

@@ -21,11 +21,6 @@ const IDLE_KEYS = { prefix: "idle" };
 const FEEDS: Record<string, Open> = {
   "subscribe": (client) => client.stream("wide").subscribe(),
   "typed subscribe": (client) => client.stream("wide", TYPED).subscribe(),
-  "subscribeSharded": (client) => client.stream("wide").subscribeSharded(),
-  "typed subscribeSharded": (client) => client.stream("wide", TYPED).subscribeSharded(),
-  "sharded events": async (client) => (await client.stream("wide").subscribeSharded()).events(),
-  "typed sharded events": async (client) =>
-    (await client.stream("wide", TYPED).subscribeSharded()).events(),
   "watch": (client) => client.cache("sessions").watch(IDLE_KEYS),
   "typed watch": (client) => client.cache("sessions", TYPED).watch(IDLE_KEYS),
   "queue events": (client) => client.queue("events").events(),

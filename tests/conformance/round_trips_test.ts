@@ -137,7 +137,6 @@ const ROWS: Readonly<Record<string, Row>> = {
   "stream.routing": [1, 1, ({ stream }) => stream.routing()],
   "stream.groups": [2, 2, ({ stream }) => stream.groups()],
   "stream.subscribe": [3, 2, ({ stream }) => stream.subscribe()],
-  "stream.subscribeSharded": [4, 2, ({ stream }) => stream.subscribeSharded()],
   "stream.producer": [2, 2, ({ stream }) => stream.producer()],
   "producer.publish": [
     1,

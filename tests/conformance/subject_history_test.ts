@@ -71,7 +71,7 @@ type Reader = (
 
 const readThenFollow: Reader = async (stream, subjects) => {
   const { records, checkpoint } = await stream.read({ subjects, last: Infinity });
-  return [records, (await stream.subscribeSharded({ subjects, resume: checkpoint! })).events()];
+  return [records, await stream.subscribe({ subjects, resume: checkpoint })];
 };
 
 function placesOf(records: readonly Seen[]): string[] {
@@ -165,7 +165,6 @@ Deno.test("a call that would miss another shard's records is refused", async () 
     () => stream.read({ subjects, from: next }),
     () => stream.subscribe({ subjects, start: next }),
     () => stream.subscribe({ subjects, end: next }),
-    () => stream.subscribeSharded({ subjects, start: next }),
     ...[0, 1.5, NaN].map((last) => () => stream.read({ last })),
     () => stream.read({ last: 1, from: 0n }),
     () => stream.read({ last: 1, end: 1n }),
@@ -202,13 +201,11 @@ Deno.test("a history that exceeds the buffer comes in order, before new records"
   const options = { subjects: ["a"], last: 18 };
   const { records } = await stream.read(options);
   const small = { ...options, buffer: { maxEvents: 1 } };
-  const readers = [await stream.subscribe(small), (await stream.subscribeSharded(small)).events()];
+  await using reader = await stream.subscribe(small);
   const { offset } = await stream.publish("", { subject: "a", shard: 3 });
-  for (const reader of readers) {
-    const seen: Seen[] = [];
-    for await (const event of reader) if (seen.push(event) > options.last) break;
-    assertEquals(placesOf(seen), [...placesOf(records), `3:${offset}:a`]);
-  }
+  const seen: Seen[] = [];
+  for await (const event of reader) if (seen.push(event) > options.last) break;
+  assertEquals(placesOf(seen), [...placesOf(records), `3:${offset}:a`]);
 });
 
 Deno.test("the newest records are found far back, within limits, and after a trim", async () => {
@@ -228,7 +225,7 @@ Deno.test("the newest records are found far back, within limits, and after a tri
   assertEquals(await offsets({ subjects: undefined, last: 1 }), [12_004, true]);
   await stream.trim(4n, { expectedOffset: 12_005n });
   assertEquals(await offsets({}), [4, true]);
-  await using reader = await stream.subscribeSharded({ subjects: ["a"], last: 2 });
+  await using reader = await stream.subscribe({ subjects: ["a"], last: 2 });
   assertEquals(reader.checkpoint().next, { 0: "4" });
   const { logId } = await stream.read({ last: 1 });
   assertEquals(await codeOf(stream.read({ last: 1, logId: `9${logId}` })), "not_found");

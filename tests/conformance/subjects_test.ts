@@ -64,8 +64,8 @@ async function bounded(client: FelixClient): Promise<void> {
 
 async function quiet(client: FelixClient): Promise<void> {
   const stream = client.stream("events");
-  await using reader = await stream.subscribeSharded({ subjects: ["a"] });
-  const unread = await stream.subscribeSharded({ subjects: ["b"] });
+  await using reader = await stream.subscribe({ subjects: ["a"] });
+  const unread = await stream.subscribe({ subjects: ["b"] });
   const witness = await stream.subscribe({ subjects: ["b"] });
   await publish(stream, ["b", "c", "c"]);
   await witness.next();
@@ -76,11 +76,11 @@ async function quiet(client: FelixClient): Promise<void> {
 
   await stream.trim(3n, { expectedOffset: 3n });
   await publish(stream, ["a"]);
-  await using resumed = await stream.subscribeSharded({
+  await using resumed = await stream.subscribe({
     subjects: ["a"],
     resume: reader.checkpoint(),
   });
-  for await (const event of resumed.events()) return assertEquals(named(event), "4:a");
+  for await (const event of resumed) return assertEquals(named(event), "4:a");
 }
 
 async function overflow(client: FelixClient): Promise<void> {

@@ -140,11 +140,9 @@ Deno.test("shards that wait for their turn in a history do not hold the window",
   const stream = client.stream("many");
   const shards = Array.from({ length: 48 }, (_, at) => Math.floor(at / 4));
   for (const shard of shards) await stream.publish(new Uint8Array(100_000), { shard });
-  for (const call of ["subscribe", "subscribeSharded"] as const) {
-    await using reader = await stream[call]({ last: shards.length, buffer: { maxEvents: 1 } });
-    for (const shard of shards) {
-      assertEquals((await reader.next({ timeoutMs: 30_000 }))?.shard, shard);
-    }
+  await using reader = await stream.subscribe({ last: shards.length, buffer: { maxEvents: 1 } });
+  for (const shard of shards) {
+    assertEquals((await reader.next({ timeoutMs: 30_000 }))?.shard, shard);
   }
 });
 

@@ -45,8 +45,13 @@ Deno.test("every way to publish stores plain JSON, and every way to read decodes
   assertEquals(await Array.fromAsync(await stream.subscribe(range), dataOf), all);
   assertEquals(await Array.fromAsync((await stream.subscribe(range)).readable(), dataOf), all);
   assertEquals((await stream.group("g").poll({ maxRecords: 8 })).map(dataOf), all);
-  await using sharded = await stream.subscribeSharded({ start: "earliest" });
-  for await (const event of sharded.events()) return assertEquals(event.data, all[0]);
+  await using first = await stream.subscribe({ start: "earliest" });
+  await first.next();
+  await using resumed = await stream.subscribe({ resume: first.checkpoint() });
+  const reader = resumed.readable().getReader();
+  assertEquals((await reader.read()).value?.data, all[1]);
+  await stream.routing();
+  assertEquals(resumed.checkpoint().next, { 0: "2" }, "a web stream does not read ahead");
 });
 
 Deno.test("an invalid record is delivered, and only its data throws", async () => {

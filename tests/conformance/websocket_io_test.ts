@@ -12,9 +12,9 @@ Deno.test("a ws:// URL without a CA reaches every worker of a development broker
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });
   const addresses = `ws://${broker.broker}`;
   await using client = await connectTo(broker, { addresses, transport: "auto", tls: {} });
-  await using subscription = await client.stream("wide").subscribeSharded();
+  await using subscription = await client.stream("wide").subscribe();
   await client.stream("wide").publish("hello", { key: "a" });
-  assertEquals((await subscription.next())?.type, "event");
+  assertEquals((await subscription.next())?.text(), "hello");
   assertEquals(new Set(client.connections().map(({ broker }) => broker)).size, 2);
 });
 

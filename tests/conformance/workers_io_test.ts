@@ -14,9 +14,9 @@ const KEYS = Array.from({ length: 40 }, (_, at) => `key ${at}`);
 
 /** Reads everything stored under `KEYS`, and the records pending for a new group. */
 async function readAll(felix: FelixClient, group: string): Promise<string[][]> {
-  await using subscription = await felix.stream("wide").subscribeSharded({ start: "earliest" });
+  await using subscription = await felix.stream("wide").subscribe({ start: "earliest" });
   const records: string[] = [];
-  for await (const event of subscription.events()) {
+  for await (const event of subscription) {
     records.push(event.text());
     if (records.length === KEYS.length) break;
   }

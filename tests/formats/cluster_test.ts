@@ -22,8 +22,8 @@ function holds(found: unknown, stored: unknown): boolean {
 /** The first `count` records of a stream, sorted. */
 async function readAll(client: FelixClient, name: string, count: number): Promise<string[]> {
   const found: string[] = [];
-  await using events = await client.stream(name).subscribeSharded({ start: "earliest" });
-  for await (const { shard, offset, payload } of events.events()) {
+  await using events = await client.stream(name).subscribe({ start: "earliest" });
+  for await (const { shard, offset, payload } of events) {
     if (found.push(`${shard} ${offset} ${payload.toBase64()}`) === count) break;
   }
   return found.sort();

@@ -17,8 +17,8 @@ async function readAll(client: FelixClient, path: string, count: number): Promis
     : [NAMESPACE, path];
   const records: StoredRecord[] = [];
   const handle = client.stream(stream, { namespace });
-  await using subscription = await handle.subscribeSharded({ start: "earliest" });
-  for await (const { shard, offset, payload } of subscription.events()) {
+  await using subscription = await handle.subscribe({ start: "earliest" });
+  for await (const { shard, offset, payload } of subscription) {
     records.push({ shard, offset: Number(offset), payload: payload.toBase64() });
     if (records.length === count) break;
   }

@@ -300,6 +300,17 @@ Deno.test("a subject's newest records in all shards can be read, and followed", 
   }
 });
 
+Deno.test("an event id of release 0.11.0 stays valid, and a missing shard is refused", async () => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  for (const text of ["old", "new"]) await api("POST streams/wide/records?shard=4", { text });
+  using raw = await RawHttp.open(broker);
+  const id = "Last-Event-ID: 0.0.0.0.1.0.0.0-0_______";
+  await raw.send(headOf(broker, "GET streams/wide/events", id));
+  assertMatch(await raw.until(/data: .*\n/), /id: 0.0.0.0.2.0.0.0-0_______\ndata: .*"new"/);
+  assertEquals(codeOf(await api("GET streams/wide/events?shard=8")), "400 invalid_argument");
+});
+
 Deno.test("records are published with ids and conditions over HTTP", async () => {
   await using broker = await startBroker();
   const api = apiOf(broker);

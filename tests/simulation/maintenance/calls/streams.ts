@@ -122,17 +122,15 @@ const READS = rowsOn("fixed", stream, {
     await using events = await fixed.subscribe({ shard: 1, start: 0n, end: 2n });
     return texts(await Array.fromAsync(events.readable()));
   }),
-  "StreamHandle.subscribeSharded, ShardedSubscription.events and ShardedSubscription.close": call(
-    async (fixed) => {
-      await using sharded = await fixed.subscribeSharded({ subjects: ["k.*"], last: 8 });
-      return texts(await first(sharded.events(), KEYS.length)).sort();
-    },
-  ),
-  "ShardedSubscription.next": call(async (fixed) => {
-    await using sharded = await fixed.subscribeSharded({ shards: [0], start: "earliest" });
-    let item = await sharded.next();
-    while (item?.type === "shardMoved") item = await sharded.next();
-    return item?.type;
+  "StreamHandle.subscribe with last": call(async (fixed) => {
+    await using events = await fixed.subscribe({ subjects: ["k.*"], last: 8 });
+    return texts(await first(events, KEYS.length)).sort();
+  }),
+  "StreamHandle.subscribe with resume": call(async (fixed) => {
+    await using before = await fixed.subscribe({ shard: 1, start: "earliest" });
+    await before.next();
+    await using resumed = await fixed.subscribe({ shard: 1, resume: before.checkpoint() });
+    return (await resumed.next())?.text();
   }),
 });
 
