@@ -11,6 +11,7 @@ import "./cache_order_test.ts";
 import "./cache_reads_test.ts";
 import "./cache_test.ts";
 import "./cache_upkeep_test.ts";
+import "./checkpoints_test.ts";
 import "./cipher_suites_test.ts";
 import "./client_cache_test.ts";
 import "./client_causes_test.ts";

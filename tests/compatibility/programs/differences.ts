@@ -1,5 +1,6 @@
 // The last release's tests that fail on today's code. Rule: a test belongs here only if it expects
-// a wrong result, the refusal of what now works, or an internal detail on which no program relies.
+// a wrong result, the refusal of what now works, or an internal detail on which no program relies,
+// or if the changelog has an upgrade step for what it uses.
 
 /** A test of a release that today's code is right to fail. */
 export interface Difference {
@@ -11,6 +12,12 @@ export interface Difference {
   readonly isInClient?: true;
   readonly why: string;
 }
+
+/**
+ * Names that today's client has removed. A test file of the release that uses one neither compiles
+ * nor ends cleanly with today's client, so it runs only with the release's own.
+ */
+export const REMOVED_NAMES: readonly string[] = ["subscribeSharded", "pipelineTouches"];
 
 export const DIFFERENCES: readonly Difference[] = [
   ...[
@@ -26,4 +33,26 @@ export const DIFFERENCES: readonly Difference[] = [
     test,
     why: "It expects no response to an oversize frame, which now gets `limit_exceeded` first.",
   })),
+  ...[
+    "a get does not wait for the write of another key",
+    "a get does not wait for a write that followed a call on its key",
+    "a get does not wait for the abandoned write of another key",
+    "no write follows a get onto the stream for reads",
+    "a stream for reads that cannot be opened is tried again after a pause",
+    "a get that is lost on the stream for reads is repeated before a put",
+    "a download on the stream for reads does not delay later gets",
+    "a distant get leaves the stream of the writes only if they are slow",
+    "a slow auth does not keep a near broker's gets among the writes",
+    "a get on the stream for reads has the default timeout",
+    "with any timeouts, a get sees the latest earlier write that was sent",
+  ].map((test) => ({
+    test,
+    isInClient: true as const,
+    why: "It expects a second stream for gets. The broker now answers one stream by key.",
+  })),
+  {
+    test: "the README's tour and the guides work as printed ... views",
+    isInClient: true,
+    why: "The guide calls `subscribeSharded`, which `subscribe` has replaced.",
+  },
 ];

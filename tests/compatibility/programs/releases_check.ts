@@ -10,7 +10,7 @@ import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { lastRelease } from "../checkout.ts";
-import { DIFFERENCES } from "./differences.ts";
+import { DIFFERENCES, REMOVED_NAMES } from "./differences.ts";
 import { installClient, unpack } from "./released_client.ts";
 import { isRepeat } from "./repeats.ts";
 import { runMostlyInMemory, runWithPermissions, turnOffSanitizers } from "./suite_run.ts";
@@ -42,10 +42,20 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
   await takeFastCheck(release, tree);
-  if (!hasOwnClient) return;
+  if (!hasOwnClient) return await dropTestsOfRemovedNames(tree);
   await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);
+}
+
+/** Empties the files instead of deleting them, because `suite.ts` imports them. */
+async function dropTestsOfRemovedNames(tree: string): Promise<void> {
+  const folder = `${tree}/tests/conformance`;
+  for (const file of readdirSync(folder).filter((file) => file.endsWith("_test.ts"))) {
+    const text = await Deno.readTextFile(`${folder}/${file}`);
+    if (!REMOVED_NAMES.some((name) => text.includes(name))) continue;
+    await Deno.writeTextFile(`${folder}/${file}`, "");
+  }
 }
 
 /** Gives `tree` the version of fast-check that the release's tests were written for. */
