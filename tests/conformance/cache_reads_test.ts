@@ -1,7 +1,6 @@
 // A get does not wait for the writes of other keys, and the calls on one key keep their order
 // (spec/client.md §9, spec/wire.md §4.6). The broker's disk is slow, and time is virtual.
 
-import type { CacheHandle } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
 import type { ByteStream, Connection, Transport } from "@felix/transport";
 import { DENO_FEATURE_ANSWERS_BY_KEY } from "@felix/wire/internal";
@@ -86,13 +85,15 @@ async function start(
   };
 }
 
+type Cache = Awaited<ReturnType<typeof start>>["cache"];
+
 async function timeOf(call: Promise<unknown>): Promise<number> {
   const startMs = performance.now();
   await call;
   return performance.now() - startMs;
 }
 
-const WRITES: Record<string, (cache: CacheHandle) => Promise<unknown>> = {
+const WRITES: Record<string, (cache: Cache) => Promise<unknown>> = {
   put: (cache) => cache.put("other", "v"),
   touch: (cache) => cache.touch("other", MINUTE),
   delete: (cache) => cache.delete("other"),
@@ -195,7 +196,7 @@ testInMemory("a get does not overtake an earlier get of its key", async () => {
   assertEquals(settled, ["first", "second"]);
 });
 
-const ABANDONED: Record<string, (cache: CacheHandle) => Promise<unknown>> = {
+const ABANDONED: Record<string, (cache: Cache) => Promise<unknown>> = {
   "has timed out": (cache) => cache.put("k", "abandoned", { timeoutMs: 20 }),
   "was aborted": (cache) => {
     const abort = new AbortController();
@@ -229,7 +230,7 @@ for (const [name, abandon] of Object.entries(ABANDONED)) {
   });
 }
 
-const OVERWRITES: Record<string, (cache: CacheHandle) => Promise<unknown>> = {
+const OVERWRITES: Record<string, (cache: Cache) => Promise<unknown>> = {
   put: (cache) => cache.put("k", "new"),
   "put behind an entry": (cache) => Promise.all([cache.entry("k"), cache.put("k", "new")]),
   "delete and putIf": (cache) =>

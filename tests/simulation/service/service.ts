@@ -32,8 +32,6 @@ const RECOVERY_WINDOWS = 6;
 const OLD_RECORDS = 2000;
 /** The first gets beside a write wait for it, or time out. They must be a minority. */
 const MIN_GETS = 20;
-/** A distant client sees after two round trips that writes are late, and opens a stream in one. */
-const ROUND_TRIPS_TO_ISOLATE = 3;
 
 export type Property = "pace" | "continuity" | "recovery" | "order" | "isolation" | "rest";
 
@@ -87,8 +85,7 @@ async function serve(cluster: SimulatedCluster, plan: Plan): Promise<string[]> {
     findings.push(...judgeSpeed("isolation", disturbedMs, asBefore));
   }
   if (mustIsolateGets(plan)) {
-    const fromMs = disturbedMs + ROUND_TRIPS_TO_ISOLATE * plan.roundTripMs;
-    const gets = independentGets(load.samples, fromMs);
+    const gets = independentGets(load.samples, disturbedMs);
     const found = gets.length < MIN_GETS ? null : slowness(gets, asBefore("get"), now());
     if (found !== null) findings.push(`isolation of get: ${found}`);
   }
