@@ -50,8 +50,6 @@ const WRITES: Record<string, Body> = {
 /** Routes whose write goes to the control plane, not to a broker. */
 const OTHERS = ["createToken", "putStream", "putCache"];
 const REQUEST = {
-  namesLogs: true,
-  hasJobTerms: true,
   rules: null,
   smallSources: new SmallSources(),
   exchange: { read: <Result>(_: unknown, read: () => Promise<Result>) => read() },

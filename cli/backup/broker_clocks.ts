@@ -44,13 +44,10 @@ interface Group {
 export class BrokerClocks {
   readonly #previous: ReadonlyMap<string, Known>;
   readonly #known = new Map<string, Known>();
-  /** The latest time of a record copied from a broker that does not report its time. */
-  #unreportedMicros = -1;
 
   /** Builds on the readings of the `previous` pass, for the brokers that answer again. */
   constructor(previous?: BrokerClocks) {
     this.#previous = previous === undefined ? new Map() : previous.#known;
-    if (previous !== undefined) this.#unreportedMicros = previous.#unreportedMicros;
   }
 
   read(broker: string, reading: Reading): void {
@@ -69,16 +66,15 @@ export class BrokerClocks {
     );
   }
 
-  /** Notes the append time of a record that has been copied from `broker`. */
+  /** Notes the append time of a record that has been copied from `broker`, after its reading. */
   copied(broker: string, micros: number): void {
-    const known = this.#known.get(broker);
-    if (known === undefined) this.#unreportedMicros = Math.max(this.#unreportedMicros, micros);
-    else this.#known.set(broker, { ...known, latestMicros: Math.max(known.latestMicros, micros) });
+    const known = this.#known.get(broker)!;
+    this.#known.set(broker, { ...known, latestMicros: Math.max(known.latestMicros, micros) });
   }
 
   /** A moment that is no earlier than any reading or copied record. `atMs` is monotonic. */
   moment(atMs: number): Moment {
-    return new Moment(groupsOf(this.#known, atMs), this.#unreportedMicros);
+    return new Moment(groupsOf(this.#known, atMs));
   }
 
   /** Whether two clocks clearly differ, and `moment` may have corrected them too inexactly. */
@@ -99,15 +95,15 @@ export class BrokerClocks {
 export class Moment {
   /** The largest first. A broker without a reading is taken to agree with that group. */
   readonly #groups: readonly Group[];
-  /** On the command's monotonic clock; if no broker reports its time, an append time. */
+  /** On the command's monotonic clock. */
   readonly #micros: number;
 
-  constructor(groups: readonly Group[], unreportedMicros: number) {
+  constructor(groups: readonly Group[]) {
     this.#groups = groups.toSorted((one, other) => other.members.size - one.members.size);
     const latest = groups.flatMap(({ members, offsetMicros }) =>
       Array.from(members.values(), ({ latestMicros }) => latestMicros - offsetMicros)
     );
-    this.#micros = Math.max(unreportedMicros - (this.#groups[0]?.offsetMicros ?? 0), ...latest);
+    this.#micros = Math.max(...latest);
   }
 
   offsetOf(broker: string): number {
@@ -115,23 +111,17 @@ export class Moment {
   }
 
   /** The moment on a broker's clock; `Infinity` if `reading` shows that this is not known. */
-  microsOn(broker: string, reading: Reading | null): number {
-    if (reading !== null) {
-      const known = this.#groupOf(broker)?.members.get(broker);
-      if (known === undefined) return Infinity;
-      const atMs = reading.answeredMs;
-      const movedMicros = gapOf(rangeOf(known, atMs), rangeOf(onlyReading(reading), atMs));
-      if (movedMicros > STEP_MICROS) return Infinity;
-    }
+  microsOn(broker: string, reading: Reading): number {
+    const known = this.#groupOf(broker)?.members.get(broker);
+    if (known === undefined) return Infinity;
+    const atMs = reading.answeredMs;
+    const movedMicros = gapOf(rangeOf(known, atMs), rangeOf(onlyReading(reading), atMs));
+    if (movedMicros > STEP_MICROS) return Infinity;
     return this.#micros + this.offsetOf(broker);
   }
 
-  /**
-   * How far the brokers' clocks may still be before the moment; negative once all have passed it.
-   * `wallMs` stands in for them if none reports its time.
-   */
-  remainingMs(monotonicMs: number, wallMs: number): number {
-    if (this.#groups.length === 0) return this.#micros / 1000 - wallMs;
+  /** How far the brokers' clocks may be before the moment; negative once all have passed it. */
+  remainingMs(monotonicMs: number): number {
     return Math.max(...this.#groups.map(({ members, offsetMicros }) => {
       const low = Math.max(...members.values().map((known) => rangeOf(known, monotonicMs).low));
       return (this.#micros + offsetMicros) / 1000 - Math.floor(monotonicMs + low / 1000);

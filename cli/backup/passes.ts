@@ -132,7 +132,7 @@ export class Passes {
   }
 
   #remainingMs(moment: Moment): number {
-    return moment.remainingMs(this.#clock.monotonicMs(), this.#clock.nowMs());
+    return moment.remainingMs(this.#clock.monotonicMs());
   }
 
   /** Takes over the streams and caches that were created or deleted meanwhile. */

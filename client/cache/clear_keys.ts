@@ -3,10 +3,8 @@
 
 import { afterWrite, allWrites } from "../call/call.ts";
 import { type CallGuard, guarded } from "../call/call_guard.ts";
-import { keepsKeyOrder } from "../config/features.ts";
 import { withRetries } from "../connection/retrier.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
-import { UnsupportedError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -60,20 +58,13 @@ async function clearShard(
 ): Promise<number> {
   let count = 0;
   let after: string | undefined;
-  let isSupported = false;
   do {
-    const keys = isSupported ? bypass.nextSlice(shard) : undefined;
+    const keys = bypass.nextSlice(shard);
     const slice = askShard(context, route, shard, {
       operation: CLEAR,
       feature: "unsupported",
       answers: ["deno.cache_cleared"],
       effect: "repeatable",
-      check(negotiated) {
-        isSupported = keepsKeyOrder(negotiated);
-        if (isSupported || !keys?.keep.length) return;
-        const message = "the shard has moved to a broker of an earlier release: clear it again";
-        throw new UnsupportedError({ message, operation: CLEAR, feature: "keep" });
-      },
       message: ({ stream: cache, ...fields }) => ({
         type: "deno.cache_clear",
         cache,
@@ -86,7 +77,7 @@ async function clearShard(
     const { answer } = await (count === 0 ? slice : afterWrite(CLEAR, slice));
     count += answer.count;
     after = answer.next;
-    bypass.cleared(shard, after === undefined, isSupported ? keys?.first : undefined);
+    bypass.cleared(shard, after === undefined, keys.first);
   } while (after !== undefined);
   return count;
 }

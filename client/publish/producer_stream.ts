@@ -191,8 +191,8 @@ export class ProducerStream implements ChannelUser {
     this.#stopStallTimer?.();
     this.#stopStallTimer = backgroundTimeout(() => {
       if (this.unanswered.length === 0) return;
-      const { sentMs, deadlineMs } = this.unanswered[0]![0].call;
-      const leftMs = this.#channel.stallsAtMs(sentMs, this.#stallMs, deadlineMs) - monotonicMs();
+      const { sentMs } = this.unanswered[0]![0].call;
+      const leftMs = this.#channel.stallsAtMs(sentMs, this.#stallMs) - monotonicMs();
       if (leftMs > 0) return this.#watch(Math.min(leftMs, this.#stallMs));
       this.#channel.stalled("publish", this.#stallMs);
     }, Math.max(1, delayMs));

@@ -22,13 +22,13 @@ export function checkFiltersServed(
   request: object,
   about: { readonly operation: string; readonly resource: string },
 ): void {
-  const need = (member: string, bit: number, feature: string, what: string, release: string) => {
+  const need = (member: string, bit: number, feature: string, what: string) => {
     if (!(member in request) || (negotiated?.privateFeatures ?? 0) & bit) return;
-    const message = `${broker} cannot ${what}: that needs Felix on Deno ${release} or later`;
+    const message = `${broker} cannot ${what}`;
     throw new UnsupportedError({ message, ...about, broker, feature });
   };
-  need("subjects", DENO_FEATURE_SUBJECTS, "subjects", "filter by subject", "0.4.0");
-  need("newest", DENO_FEATURE_NEWEST, "last", "find the last records", "0.5.0");
+  need("subjects", DENO_FEATURE_SUBJECTS, "subjects", "filter by subject");
+  need("newest", DENO_FEATURE_NEWEST, "last", "find the last records");
 }
 
 /** @throws {InvalidArgumentError} filters are combined with an offset, for several shards */

@@ -27,7 +27,6 @@ test("a lost shard ends the events with their position and a problem", async () 
     felix,
     params: { stream: "wide" },
     query: { from: "earliest", encoding: "text", position: false },
-    namesLogs: false,
     header: () => undefined,
     signal: () => new AbortController().signal,
   } as never);

@@ -119,7 +119,7 @@ class Sequence {
   }
 
   #newCluster(): ModelCluster {
-    return new ModelCluster(() => ++this.#counter);
+    return new ModelCluster(() => ++this.#counter, () => this.#counter / 1000);
   }
 
   #someLog(): ModelLog | undefined {

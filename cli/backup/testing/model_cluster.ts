@@ -41,8 +41,8 @@ export class ModelCluster {
   uploadsUntilDeath = Infinity;
   /** Called before each request and each page, so that a test can change the cluster there. */
   onRequest = (): void => {};
-  /** What a log's leader says of its clock. Older brokers say nothing. */
-  clockOf = (_: ModelLog): { nowMs: number; steadyMs: number } | null => null;
+  /** What a log's leader reports of its clock. */
+  clockOf = (_: ModelLog) => ({ nowMs: this.nowMs(), steadyMs: Number.MAX_SAFE_INTEGER });
   /** The address of a log's leader. */
   leaderOf = (_: ModelLog): string => "first";
   /** Runs `answer`, which opens a backup's transfer. A test can let time pass before and after. */
@@ -50,7 +50,7 @@ export class ModelCluster {
   #broker = "first";
   readonly #unique: Counter;
 
-  constructor(unique: Counter) {
+  constructor(unique: Counter, readonly nowMs: () => number) {
     this.#unique = unique;
   }
 
@@ -179,8 +179,10 @@ export class ModelCluster {
     const pages = snapshots.flatMap(({ pages }) => pages);
     const logs = snapshots.map(({ opened }) => opened);
     const clock = this.clockOf(log);
-    const times = clock &&
-      { now_micros: BigInt(clock.nowMs * 1000), steady_ms: BigInt(clock.steadyMs) };
+    const times = {
+      now_micros: BigInt(Math.round(clock.nowMs * 1000)),
+      steady_ms: BigInt(clock.steadyMs),
+    };
     return { broker: this.leaderOf(log), opened: { logs, ...times }, pages };
   }
 }

@@ -44,7 +44,7 @@ export class Scene {
   }
 
   newCluster(): ModelCluster {
-    return new ModelCluster(() => ++this.#counter);
+    return new ModelCluster(() => ++this.#counter, () => this.nowMs);
   }
 
   /** Starts `felix backup LINE`. The directory is `DIR`. */
