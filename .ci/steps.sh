@@ -74,7 +74,7 @@ step openapi full clusters python,go deno task test openapi
 step kafka-oracle full clusters javac,mvn deno task test kafka-oracle
 step bench nightly clusters python,nats-server,redis-server,postgres deno task bench --smoke
 
-# These miss their deadlines beside a busy track, so they start when the two tracks above have ended.
+# These miss their deadlines beside a busy track, so they start after the two tracks above.
 step conformance-tcp full quiet bundles \
   env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
   "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
