@@ -43,7 +43,7 @@ export class ClearBypass<Call> {
   /** The keys that a shard's next slice must delete out of order, and those that it must keep. */
   nextSlice(shard: number): { first: string[]; keep: string[] } {
     const first = new KeyList();
-    for (const { lane: { key } } of this.#blocking()) {
+    for (const { queue: { key } } of this.#blocking()) {
       if (this.#shardOf(key) === shard) first.add(key);
     }
     return { first: [...first.keys], keep: [...this.#kept[shard]!.keys] };
@@ -58,7 +58,7 @@ export class ClearBypass<Call> {
     }
   }
 
-  #mayPass({ lane: { key, waiting } }: Turn<Call>, deleted: ReadonlySet<string>): boolean {
+  #mayPass({ queue: { key, waiting } }: Turn<Call>, deleted: ReadonlySet<string>): boolean {
     const kept = this.#kept[this.#shardOf(key)];
     if (!kept || kept.keys.has(key)) return true;
     if (!deleted.has(key)) return false;
@@ -68,7 +68,7 @@ export class ClearBypass<Call> {
   /** The barrier's turns that hold up a call, newest first: the oldest may be unable to pass. */
   #blocking(): Turn<Call>[] {
     const turns = [...this.#barrier.turns].reverse();
-    return turns.filter(({ state, lane }) => state === "running" && lane.waiting?.size);
+    return turns.filter(({ state, queue }) => state === "running" && queue.waiting?.size);
   }
 
   #shardOf(key: string): number {

@@ -19,14 +19,14 @@ export class BrokerStreams {
   }
 
   /** Whether a slow transfer delays a request. */
-  get isDelayed(): boolean {
+  get isHeldUp(): boolean {
     return this.open.some(({ delayMs }) => delayMs > SLOW_MS);
   }
 }
 
 type StreamPair = readonly [plain: BrokerStreams, versioned: BrokerStreams];
 
-export class BrokerLanes {
+export class StreamsByPurpose {
   readonly usual: StreamPair = [new BrokerStreams("plain"), new BrokerStreams("versioned")];
   readonly detour: StreamPair = [new BrokerStreams("plain"), new BrokerStreams("versioned")];
   readonly lease: BrokerStreams = new BrokerStreams("versioned");
@@ -34,7 +34,7 @@ export class BrokerLanes {
   readonly renewal: BrokerStreams = new BrokerStreams("versioned");
   /** The latest call that sends a large value to a distant broker. */
   upload: CacheCall | undefined;
-  #isDelayed = false;
+  #isHeldUp = false;
 
   get all(): readonly BrokerStreams[] {
     return [...this.usual, ...this.detour, this.lease, this.renewal];
@@ -42,12 +42,12 @@ export class BrokerLanes {
 
   /** Whether small requests take the detour. */
   get isBlocked(): boolean {
-    return this.#isDelayed || (this.upload !== undefined && isUnderway(this.upload));
+    return this.#isHeldUp || (this.upload !== undefined && isUnderway(this.upload));
   }
 
   /** Notices slow transfers. */
   sweep(): void {
     if (this.upload !== undefined && !isUnderway(this.upload)) this.upload = undefined;
-    this.#isDelayed = this.usual.some(({ isDelayed }) => isDelayed);
+    this.#isHeldUp = this.usual.some(({ isHeldUp }) => isHeldUp);
   }
 }
