@@ -2,6 +2,7 @@
 
 import { Cron, CronPattern } from "croner";
 import { GroupRefused, NEVER_MS, type TickRule } from "../core/mod.ts";
+import { type TimeZone, timeZoneOf } from "./time_zone.ts";
 
 const MIN_EVERY_MS = 100;
 const MAX_EVERY_MS = 2 ** 42;
@@ -24,36 +25,35 @@ export function nextTick(rule: TickRule, afterMs: number): number {
   if (rule.offset_ms !== undefined) refuse("an offset needs an interval");
   // Reject `:`, because the cron library would also accept a date as a pattern.
   if (cron!.length > MAX_PATTERN_LENGTH || cron!.includes(":")) refuse("not a cron pattern");
-  const timezone = time_zone ?? "UTC";
-  if (!isZone(timezone)) refuse("unknown time zone; use an IANA name such as Europe/Berlin");
+  const zone = timeZoneOf(time_zone ?? "UTC");
+  if (zone === null) refuse("unknown time zone; use an IANA name such as Europe/Berlin");
   try {
-    return cronOf(cron!, timezone).nextRun(new Date(afterMs))?.getTime() ?? NEVER_MS;
+    return nextMatch(cron!, zone, afterMs);
   } catch (error) {
     refuse(`invalid cron pattern "${cron}": ${(error as Error).message.replace(/^\w+: /, "")}`);
   }
 }
 
 /**
- * Across a daylight-saving change, a pattern that matches every hour follows elapsed time; any
- * other pattern denotes local wall-clock times. The library decides this from the pattern's syntax,
- * so wildcards and steps are expanded to lists.
+ * Across a change of the zone's offset, a pattern that matches every hour follows elapsed time. Any
+ * other pattern fires once for each local time: at the end of the gap if that time is skipped, and
+ * at its first occurrence if it is repeated.
  */
-function cronOf(pattern: string, timezone: string): Cron {
-  // This allows a step after a single value, such as `0/15`.
-  const options = { timezone, sloppyRanges: true };
-  const { second, minute, hour } = new CronPattern(pattern, timezone, options);
-  const fields = pattern.trim().split(/\s+/);
-  if (fields.length < 5 || hour.every(Boolean)) return new Cron(pattern, options);
-  const times = [second, minute, hour].map((set) => set.flatMap((on, at) => on ? [at] : []).join());
-  const dates = fields.slice(fields.length === 5 ? 2 : 3);
-  return new Cron([...times, ...dates].join(" "), { ...options, fixedTimeRule: "no-wildcard" });
-}
-
-function isZone(timeZone: string): boolean {
-  try {
-    return Boolean(new Intl.DateTimeFormat("en", { timeZone }));
-  } catch {
-    return false;
+function nextMatch(pattern: string, zone: TimeZone, afterMs: number): number {
+  // The library sees local times as if they were UTC. `sloppyRanges` allows a step such as `0/15`.
+  const options = { timezone: "UTC", sloppyRanges: true };
+  const cron = new Cron(pattern, options);
+  const followsElapsedTime = new CronPattern(pattern, "UTC", options).hour.every(Boolean);
+  let period = zone(afterMs);
+  let localMs = afterMs + period.offsetMs;
+  for (;;) {
+    if (!followsElapsedTime) localMs = Math.max(localMs, period.localBeforeMs - 1);
+    const matchMs = cron.nextRun(new Date(localMs))?.getTime();
+    if (matchMs === undefined) return NEVER_MS;
+    const tickMs = matchMs - period.offsetMs;
+    if (tickMs < period.endMs) return Math.max(tickMs, period.startMs);
+    period = zone(period.endMs);
+    if (followsElapsedTime) localMs = period.startMs + period.offsetMs - 1;
   }
 }
 

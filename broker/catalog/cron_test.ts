@@ -101,3 +101,20 @@ Deno.test("an invalid schedule is refused with the reason", () => {
   ];
   for (const [rule, reason] of rules) assertThrows(() => nextTick(rule, 0), GroupRefused, reason);
 });
+
+Deno.test("a schedule follows the zone rules of 2026, which Deno lacks", () => {
+  const zones = ["America/Vancouver", "America/Edmonton", "Africa/Casablanca"];
+  const found = zones.flatMap((zone) => ticks("0 9 15 1 *", "2027-01-01T00:00Z", 1, zone));
+  assertEquals(found, ["01-15T16:00", "01-15T15:00", "01-15T09:00"]);
+});
+
+Deno.test("a zone may have any spelling that JavaScript accepts, and no other", () => {
+  const at = (zone: string) => ticks("0 9 * * *", "2027-01-01T00:00Z", 1, zone)[0];
+  const zones = ["europe/berlin", "US/Eastern", "Asia/Calcutta", "+05:30", "-0800", "Etc/GMT+5"];
+  const hours = ["08:00", "14:00", "03:30", "03:30", "17:00", "14:00"];
+  assertEquals(zones.map(at), hours.map((hour) => `01-01T${hour}`));
+  for (const zone of Intl.supportedValuesOf("timeZone")) at(zone);
+  for (const zone of ["constructor", "Europe_Berlin", ""]) {
+    assertThrows(() => at(zone), GroupRefused, "unknown time zone");
+  }
+});

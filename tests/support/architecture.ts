@@ -48,7 +48,7 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
   },
   broker: {
     workspace: ["wire", "transport", "storage", "service", "console", "gateway", "kafka"],
-    external: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
+    external: ["node:", "@std/", "croner", "jose", "moment-timezone", "yaml", "zod"],
   },
   "broker/core": { workspace: ["storage"], external: [] },
   "broker/replication": { workspace: ["storage"], external: [], siblings: ["broker/core"] },
