@@ -14,7 +14,6 @@ export { limitsOf } from "./jobs/queue_settings.ts";
 export * from "./jobs/steps/engine.ts";
 export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";
 export { blocksOf } from "./publish/record_blocks.ts";
-export { prefixWarning } from "./token/user_token.ts";
 export { credentialTokens } from "./token/credentials.ts";
 
 // What only the `felix` command uses.

@@ -5,12 +5,17 @@ import { assert, assertEquals, assertInstanceOf, assertLess, assertRejects } fro
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import type { CacheHandle } from "./cache/cache_handle.ts";
 import { Client } from "./client.ts";
-import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
+import {
+  ClosedError,
+  ConnectionError,
+  OutcomeUnknownError,
+  TimeoutError,
+} from "./errors/classes.ts";
 import { parseAdvertisedAddress } from "./internal/address.ts";
 import { connectTo, until } from "./testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
 import { on, onPublish, reportingOwner } from "./testing/scripts.ts";
-import { test } from "../tests/scripted/virtual_time.ts";
+import { sleep, test } from "../tests/scripted/virtual_time.ts";
 
 test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
   await using broker = await ScriptedBroker.start();
@@ -124,6 +129,20 @@ test("close waits for a creation only if a write does, and until its deadline", 
   };
   assertEquals(await tookMs((cache) => cache.get("k")), 0);
   assertEquals(await tookMs((cache) => cache.put("k", "v")), 1);
+});
+
+test("a call's timeout includes the wait for its handle's creation", async () => {
+  await using broker = await ScriptedBroker.start({
+    async message(_stream, { type }) {
+      if (type === "cache_shards") await sleep(1500);
+      return type === "cache_get";
+    },
+  });
+  await using client = await connectTo(broker);
+  const startMs = performance.now();
+  const cache = client.cache("sessions", { create: true });
+  await assertRejects(() => cache.get("k", { timeoutMs: 2000 }), TimeoutError, "2000 ms");
+  assertEquals(Math.round((performance.now() - startMs) / 100), 20);
 });
 
 test("if `close` times out, pending reads fail and writes' outcomes are unknown", async () => {

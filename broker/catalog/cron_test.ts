@@ -102,7 +102,7 @@ Deno.test("an invalid schedule is refused with the reason", () => {
   for (const [rule, reason] of rules) assertThrows(() => nextTick(rule, 0), GroupRefused, reason);
 });
 
-Deno.test("a schedule follows the zone rules of 2026, which Deno lacks", () => {
+Deno.test("a schedule follows the zone rules of 2026, which Deno 2.9.6 lacks", () => {
   const zones = ["America/Vancouver", "America/Edmonton", "Africa/Casablanca"];
   const found = zones.flatMap((zone) => ticks("0 9 15 1 *", "2027-01-01T00:00Z", 1, zone));
   assertEquals(found, ["01-15T16:00", "01-15T15:00", "01-15T09:00"]);

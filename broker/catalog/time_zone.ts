@@ -1,5 +1,5 @@
 // The UTC offsets of a time zone (spec/jobs.md §3). They come from the IANA data of a package,
-// because the data that is compiled into Deno can be years old.
+// because those in Deno depend on its version, and may differ between the brokers of a cluster.
 
 import moment from "moment-timezone";
 

@@ -79,13 +79,13 @@ export class Groups {
 
   /** Stops all workers; resolves once all their claims are settled. */
   async drained(): Promise<void> {
-    await Promise.all([this.stopWorkers(), this.#pollsEnded()]);
+    await Promise.all([...this.stopWorkers(), this.#pollsEnded()]);
     await this.settles.drained();
   }
 
-  /** Lets the workers take no further records, and resolves once they have stopped. */
-  stopWorkers(): Promise<unknown> {
-    return Promise.all([...this.#workers].map((worker) => worker.stop()));
+  /** Lets the workers take no further records, and returns a promise for each one's end. */
+  stopWorkers(): Promise<unknown>[] {
+    return Array.from(this.#workers, (worker) => worker.stop());
   }
 
   /** Resolves once the broker has ended the abandoned polls, or after a short wait in an outage. */

@@ -2,19 +2,22 @@
 // reach it in call order, however long a validation takes.
 
 import { guarded } from "../call/call_guard.ts";
+import type { ClientCore } from "../connection/client_core.ts";
 import type { CallOptions } from "../types.ts";
 import type { ValidationTurns } from "../values/validation_turns.ts";
 import type { Values } from "../values/values.ts";
 
 export class TypedCalls<Data> {
   readonly values: Values<Data>;
+  readonly buffers: ClientCore["buffers"];
   readonly #turns: ValidationTurns;
   readonly #requestTimeoutMs: number;
 
-  constructor(values: Values<Data>, turns: ValidationTurns, requestTimeoutMs: number) {
+  constructor(values: Values<Data>, turns: ValidationTurns, core: ClientCore) {
     this.values = values;
     this.#turns = turns;
-    this.#requestTimeoutMs = requestTimeoutMs;
+    this.buffers = core.buffers;
+    this.#requestTimeoutMs = core.settings.requestTimeoutMs;
   }
 
   /** Encodes and validates `all`, and passes their bytes to `send` in the call's turn. */

@@ -8,6 +8,7 @@ import { checkHandler } from "../groups/worker/worker_options.ts";
 import { refuse } from "../internal/arguments.ts";
 import type { Batcher } from "../publish/batcher.ts";
 import type { IdempotentProducer } from "../publish/producer_types.ts";
+import { queuedWritable } from "../publish/queued_writable.ts";
 import type { PublishResult } from "../publish/publish_options.ts";
 import type { RecordLike } from "../publish/record_blocks.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
@@ -99,7 +100,7 @@ export function typedStream<Data>(
       batcher: (options) => typedBatcher(stream.batcher(options), calls),
       writable(options) {
         const writer = stream.writable(options).getWriter();
-        return new WritableStream({
+        return queuedWritable(calls.buffers, {
           write: (data) =>
             calls.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
           close: () => writer.close(),

@@ -148,6 +148,92 @@ testInMemory(
   },
 );
 
+testInMemory("close serves the calls of a running handler, whose job completes", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  await using other = await connectTo(broker);
+  const job = await other.queue("orders").add(1, { attempts: 1 });
+  const client = await connectTo(broker, { logger });
+  let isRunning = false;
+  client.queue("orders").work(async () => {
+    isRunning = true;
+    await sleep(500);
+    await client.stream("events").publish("receipt");
+  });
+  await poll(() => isRunning);
+  await client.close();
+  assertEquals((await job.info())?.state, "completed");
+  await assertRejects(() => client.stream("events").publish("late"), ClosedError);
+});
+
+const SLOW = { maxDelayMs: 3_600_000 };
+const slowSchema = z.string().refine(() => sleep(50).then(() => true));
+/** Each leaves two records in a buffer of the client. */
+const BUFFERS: Record<string, (client: FelixClient) => Promise<unknown>[]> = {
+  batcher(client) {
+    const batcher = client.stream("events", { create: true }).batcher(SLOW);
+    return [batcher.add("1"), batcher.add("2")];
+  },
+  writer(client) {
+    const writer = client.stream("events").writable(SLOW).getWriter();
+    return [writer.write("1"), writer.write("2")];
+  },
+  "typed batcher"(client) {
+    const batcher = client.stream("events", { schema: slowSchema }).batcher(SLOW);
+    return [batcher.add("1"), batcher.add("2")];
+  },
+  "typed writer"(client) {
+    const writer = client.stream("events", { schema: slowSchema }).writable(SLOW).getWriter();
+    return [writer.write("1"), writer.write("2")];
+  },
+};
+
+for (const end of ["close", "flush"] as const) {
+  testInMemory(`${end} stores what batchers and writers hold`, async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    await using other = await connectTo(broker);
+    let expected = 0;
+    for (const [name, fill] of Object.entries(BUFFERS)) {
+      await using client = await connectTo(broker, { logger });
+      const accepted = Promise.all(fill(client));
+      await client[end]();
+      expected += 2;
+      assertEquals((await other.stream("events").read()).records.length, expected, name);
+      await accepted;
+    }
+  });
+}
+
+testInMemory("a writer that has ended delays no close, and a late write fails", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const client = await connectTo(broker);
+  const open = () => client.stream("events", { schema: z.number() }).writable().getWriter();
+  const [failed, aborted, closed, late] = [open(), open(), open(), open()];
+  const writes = [failed.write("text" as never), failed.write(1), aborted.write(1)];
+  await Promise.allSettled([...writes, aborted.abort(), closed.close(), closed.write(1)]);
+  await Promise.allSettled([failed.write(1), aborted.write(1), closed.write(1)]);
+  await client.flush({ timeoutMs: 5000 });
+  await client.close();
+  await assertRejects(() => late.write(1), ClosedError);
+});
+
+testInMemory("the first calls of a handle with create keep their arguments' values", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  await using client = await connectTo(broker);
+  const queue = client.queue("orders", { create: true });
+  const cache = client.cache("sessions", { create: true });
+  const page = { numbers: [0] };
+  const options = { id: "" };
+  const bytes = new Uint8Array(1);
+  const calls = [1, 2].flatMap((number) => {
+    page.numbers[0] = number;
+    options.id = `${number}`;
+    return [queue.add(page, options), cache.put(options.id, bytes.fill(number))];
+  });
+  await Promise.all(calls);
+  assertEquals((await queue.job("1").info())?.data, { numbers: [1] });
+  assertEquals(await cache.get("1").then((value) => value![0]), 1);
+});
+
 const JOB = { name: "mail", data: "{}", opts: {}, timestamp: 1 };
 // deno-lint-ignore no-explicit-any -- BullMQ's interface is not part of the client's types
 const BULLMQ_ADDS: Record<string, (open: any, id: string) => Promise<unknown>> = {

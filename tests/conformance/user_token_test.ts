@@ -2,7 +2,8 @@
 // (spec/auth.md §9.2, §16).
 
 import { connect } from "@felix/client";
-import { assertEquals } from "@std/assert";
+import { InvalidArgumentError } from "@felix/client/errors";
+import { assertEquals, assertRejects } from "@std/assert";
 import { startFelix } from "../../testing.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 
@@ -53,17 +54,10 @@ testWithPermissions("a user token grants only the streams and cache keys it list
 });
 
 testWithPermissions(
-  "a token's filter takes names literally, and a prefix is warned of",
+  "a token's filter takes names literally, and a prefix of subjects is refused",
   async () => {
     await using felix = await startFelix();
-    const warnings: string[] = [];
-    const logger = {
-      debug() {},
-      info() {},
-      error() {},
-      warn: (text: string) => warnings.push(text),
-    };
-    await using backend = await connect({ ...felix.options, logger });
+    await using backend = await connect(felix.options);
     await backend.stream("chat", { create: true }).publish("a");
     const allow = ["stream.read,stream.append:filter:chat/rooms.{room}.*"];
     const tokenFor = (room: string) =>
@@ -85,8 +79,10 @@ testWithPermissions(
       subject: "ada",
       allow: ["stream.read:chat/a.>", "stream.read:c*"],
     });
-    assertEquals(warnings, []);
-    await backend.createToken({ subject: "ada", allow: ["stream.read:chat/rooms.*"] });
-    assertEquals(warnings.map((text) => text.includes("ACTION:filter:STREAM/FILTER")), [true]);
+    for (const object of ["chat/rooms.*", "chat/*", "stream:t1/default/chat/rooms*"]) {
+      const allow = [`stream.read:${object}`];
+      const create = () => backend.createToken({ subject: "ada", allow });
+      await assertRejects(create, InvalidArgumentError, "ACTION:filter:STREAM/");
+    }
   },
 );

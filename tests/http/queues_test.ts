@@ -168,13 +168,13 @@ Deno.test("queues are managed over HTTP with the development token", async (test
     await poll(async () => assertEquals((await api(`GET ${path}`)).json, [ended]) ?? true);
   });
 
-  await test.step("a token's filter takes names, and a prefix is warned of", async () => {
+  await test.step("a token's filter takes names, and a prefix of subjects is refused", async () => {
     const ask = (allow: string, room = "7") =>
       api("POST tokens", { subject: "ada", allow: [allow], names: { room } });
     const filter = "stream.read:filter:chat/rooms.{room}";
     assertEquals(Object.keys((await ask(filter)).json), ["token"]);
     assertEquals(codeOf(await ask(filter, ">")), "400 invalid_argument");
-    assertMatch((await ask("stream.read:chat/rooms.*")).json.warning, /is a prefix/);
+    assertEquals(codeOf(await ask("stream.read:chat/rooms.*")), "400 invalid_argument");
   });
 
   await test.step("a user's token is for its namespace, and creates nothing", async () => {

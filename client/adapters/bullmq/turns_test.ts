@@ -66,13 +66,13 @@ test("a burst fails after one timeout if the broker is silent", async () => {
   assertEquals([errors.at(-1).retryable, errors.at(-1).outcomeUnknown], [true, false]);
 });
 
-test("a queue closes only when all its calls have started", async () => {
+test("a queue closes only when all its calls have ended", async () => {
   await using resources = new AsyncDisposableStack();
   const { queue } = await open(resources);
   let ended = 0;
   const all = Promise.all(burst((id) => queue.getState(id).then(() => ended++)));
   await queue.close();
-  assert(ended >= BURST - MAX_CALLS);
+  assertEquals(ended, BURST);
   await all;
 });
 
