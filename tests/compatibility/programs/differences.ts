@@ -19,6 +19,15 @@ export interface Difference {
  */
 export const REMOVED_NAMES: readonly string[] = ["subscribeSharded", "pipelineTouches"];
 
+/** The renames of `docs/upgrades.md` that the release's programs need: a pattern, and the name. */
+export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
+  [/\bjob add (?=events|sms)/g, "job create "],
+  [/\bshard inspect\b/g, "shard show"],
+  [/\b(?:Locking|Full|Iterable)(CacheHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
+  [/\bBatch(GroupHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
+  [/\bWorkflowJob\b(?=.* from "@felix)/g, "HandlerJob as $&"],
+];
+
 export const DIFFERENCES: readonly Difference[] = [
   ...[
     "every group request works, and its state survives a restart",
@@ -54,5 +63,26 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "the README's tour and the guides work as printed ... views",
     isInClient: true,
     why: "The guide calls `subscribeSharded`, which `subscribe` has replaced.",
+  },
+  {
+    test: "a worker before 0.7.0 gets a step's bytes in its own form, or no steps",
+    why: "Workers before 0.11.0 are no longer served; upgrade them with the brokers.",
+  },
+  {
+    test: "a token's filter takes names literally, and a prefix is warned of",
+    isInClient: true,
+    why: "A token for a prefix of subjects is refused; write `filter:` or `>` instead.",
+  },
+  {
+    suite: "interop",
+    test: "without deno_job_options, schedulers and limiters work, and warn",
+    isInClient: true,
+    why: "It feigns a broker before 0.6.0, which the client no longer supports.",
+  },
+  {
+    suite: "interop",
+    test: "before deno_job_dependencies ... what is not built is refused before any effect",
+    isInClient: true,
+    why: "It feigns a broker before 0.7.0, which the client no longer supports.",
   },
 ];

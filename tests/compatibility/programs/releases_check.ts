@@ -10,7 +10,7 @@ import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { lastRelease } from "../checkout.ts";
-import { DIFFERENCES, REMOVED_NAMES } from "./differences.ts";
+import { DIFFERENCES, REMOVED_NAMES, RENAMES } from "./differences.ts";
 import { installClient, unpack } from "./released_client.ts";
 import { isRepeat } from "./repeats.ts";
 import { runMostlyInMemory, runWithPermissions, turnOffSanitizers } from "./suite_run.ts";
@@ -23,7 +23,10 @@ const TAKEN = [
   ...[HANDLERS, "tests/interop", "examples", "docs", "README.md", "client/README.md"],
 ];
 /** These start today's servers, so they are not taken from the release. */
-const KEPT = ["tests/support/server_process.ts", "tests/support/memory_broker.ts"];
+const KEPT = [
+  ...["server_process", "memory_broker", "embedded"].map((name) => `tests/support/${name}.ts`),
+  "tests/conformance/skipped_offsets_io_test.ts",
+];
 /** The examples that need only a broker. */
 const EXAMPLES = "examples/quickstart_*.ts examples/jobs.mjs";
 /** The interop tests that use our client. The others need to run with only one of the clients. */
@@ -45,11 +48,21 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   if (!hasOwnClient) {
     // The release's fixtures import the command from where it was then.
     await run(tree, `sed -i 's#/client/cli/#/cli/#' tests/support/*.ts`);
+    await applyRenames(tree);
     return await dropTestsOfRemovedNames(tree);
   }
   await turnOffSanitizers(tree);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);
+}
+
+async function applyRenames(tree: string): Promise<void> {
+  const files = readdirSync(`${tree}/tests`, { recursive: true })
+    .map((file) => `${tree}/tests/${file}`).filter((path) => path.endsWith(".ts"));
+  for (const path of files) {
+    const text = await Deno.readTextFile(path);
+    await Deno.writeTextFile(path, RENAMES.reduce((each, step) => each.replace(...step), text));
+  }
 }
 
 /** Empties the files instead of deleting them, because `suite.ts` imports them. */
