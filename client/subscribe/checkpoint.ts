@@ -95,5 +95,5 @@ export function checkResumed(
   startOffset: bigint | null,
 ): void {
   if (resume?.next[shard] === undefined || startOffset !== null) return;
-  refuse(`resume has offsets, but ${resume.stream} is an in-memory stream, which has none`);
+  refuse(`${resume.stream} is an in-memory stream, which has no offsets to resume from`);
 }

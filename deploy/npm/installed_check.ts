@@ -226,6 +226,14 @@ Deno.test("the local package works in Jest and Vitest", async (context) => {
 Deno.test("the README's example runs under unfriendly conditions", (context) =>
   checkConditions(context, `${ROOT}dist/felix-${VERSION}.tgz`));
 
+Deno.test("no package names a folder of the machine that built it", async () => {
+  for (const name of ["felix", "felix-client", "felix-wire", "felix-transport"]) {
+    const contents = await run("tar", ["-xzOf", `${ROOT}dist/${name}-${VERSION}.tgz`], ".");
+    const found = [`file://${ROOT}`, "amd-module"];
+    assertEquals(found.filter((text) => contents.includes(text)), [], name);
+  }
+});
+
 const LINTERS = ["@arethetypeswrong/cli@0.18.6", "publint@0.3.25"];
 
 Deno.test("the packages pass publint and arethetypeswrong", async () => {

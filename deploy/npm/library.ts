@@ -7,8 +7,8 @@ import { run } from "./run.ts";
 
 /** The extension of a relative import. */
 const SOURCE_EXTENSION = /(?<=(?:from |import ?\(?)"\.\.?\/[^"]+)\.ts(?=")/g;
-/** The compiler begins each declaration file with the absolute path of its source. */
-const MODULE_NAME = /^\/\/\/ <amd-module .*\n/;
+/** The compiler writes the absolute path of its source into each declaration file. */
+const MODULE_NAME = /^\/\/\/ <amd-module .*\n/m;
 
 /** Writes the modules that `entries` import, which are paths below `source`, to `folder`. */
 export async function writeLibrary(
