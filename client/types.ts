@@ -86,3 +86,23 @@ export interface AckDurability {
   /** The log's fsync policy; `null` if the stream has no log. */
   readonly fsync: "none" | "periodic" | "onCommit" | null;
 }
+
+/** The result of a publish. */
+export interface PublishResult {
+  /** Offset of the first record (record *i* is at `offset + i`); `null` if not reported. */
+  readonly offset: Offset | null;
+  /** Records in the frame. */
+  readonly count: number;
+  /** The target shard; `null` if the stream's shard count is unknown. */
+  readonly shard: number | null;
+  /** Address of the broker that received the publish. */
+  readonly broker: string;
+  /** Whether that broker forwarded the publish to the shard's owner. */
+  readonly forwarded: boolean;
+  /** Number of times the publish was sent. */
+  readonly attempts: number;
+  /** True only if the publish was resent after an attempt with an unknown outcome. */
+  readonly mayBeDuplicated: boolean;
+  /** Only with `dedupeMs`: whether an earlier publish or attempt has stored this id. */
+  readonly duplicate?: boolean;
+}

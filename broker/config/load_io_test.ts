@@ -79,7 +79,7 @@ limits:
   max_connections_per_ip: 0
 log:
 `,
-    env: { FELIX_PUB_INGRESS_WAIT: "YES", FELIX_AUTH_TIMEOUT_MS: "", FELIX_KEEPALIVE_MS: "1_000" },
+    env: { FELIX_PUB_INGRESS_WAIT: "NO", FELIX_AUTH_TIMEOUT_MS: "", FELIX_KEEPALIVE_MS: "1_000" },
   });
   assertEquals(settings.maxFrameBytes, 32 * 1024 * 1024);
   assertEquals(settings.publishConnInflightBytes, 1_048_576);
@@ -88,7 +88,7 @@ log:
   assertEquals(settings.publishWindow, 0, "zero means something here");
   assertEquals(settings.tlsRequireAlpn, true);
   assertEquals(settings.maxConnectionsPerIp, 0);
-  assertEquals(settings.pubIngressWait, true);
+  assertEquals(settings.pubIngressWait, false);
   assertEquals(settings.authTimeoutMs, 10_000, "empty is unset");
   assertEquals(settings.keepaliveMs, 1000);
   assertEquals(settings.pubConnRecvWindow, 32 * 1024 * 1024, "derived");

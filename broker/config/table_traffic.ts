@@ -39,7 +39,7 @@ export const PUBLISH_SETTINGS = {
     key: "publish_window",
     summary: "Maximum publishes awaiting an ack per transport stream; 0: no pipelining.",
   }),
-  pubIngressWait: setting("FELIX_PUB_INGRESS_WAIT", BOOLEAN, "false", {
+  pubIngressWait: setting("FELIX_PUB_INGRESS_WAIT", BOOLEAN, "true", {
     key: "pub_ingress_wait",
     summary: "Publishes without an ack wait for queue capacity instead of being dropped.",
   }),

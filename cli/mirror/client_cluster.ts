@@ -166,7 +166,7 @@ function shardOf(stream: StreamHandle, shard: number, signal: AbortSignal): Shar
 
 async function groupsOf(stream: StreamHandle, signal: AbortSignal): Promise<Group[]> {
   const options = { signal, timeoutMs: ASK_MS };
-  const listed = await stream.groups({ ...options, allShards: true });
+  const listed = await stream.groups(options);
   const groupOf = async ([name, rows]: [string, StreamGroupShard[]]): Promise<Group> => {
     // One shard that the group has read is enough to learn its settings.
     const shards = rows.find(({ unread }) => !unread)?.shard ?? 0;

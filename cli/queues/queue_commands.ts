@@ -1,6 +1,6 @@
 // `felix queue` and `felix schedule`: the counts, limits and recurring jobs of a job queue.
 
-import { NotFoundError } from "@felix/client";
+import { FelixError, NotFoundError } from "@felix/client";
 import type { QueueSettings, ScheduleRule } from "@felix/client";
 import { doing, showing } from "../admin/command_forms.ts";
 import { CONSISTENCY, SPREAD, spreadOf } from "../admin/settings.ts";
@@ -34,7 +34,8 @@ const COUNTED = ["waiting", "active", "retrying", "parked", "delayed", "dead"] a
 
 async function list(call: Call): Promise<void> {
   await using client = await call.connect();
-  const queues = (await client.queues()).map(({ counts, ...names }) => ({
+  const listed = await client.queues();
+  const queues = listed.filter(({ error }) => error === undefined).map(({ counts, ...names }) => ({
     ...names,
     parked: 0,
     ...counts,
@@ -42,6 +43,10 @@ async function list(call: Call): Promise<void> {
   const head = ["QUEUE", "GROUP", ...COUNTED.map((state) => state.toUpperCase())];
   const rows = queues.map((each) => [each.name, each.group, ...COUNTED.map((at) => `${each[at]}`)]);
   call.print({ queues }, table(head, rows));
+  const unreadable = listed.flatMap(({ name, error }) => error ? `${name}: ${error.message}` : []);
+  if (unreadable.length === 0) return;
+  const message = `the list lacks queues that cannot be read: ${unreadable.join("; ")}`;
+  throw new FelixError("broker_error", { message, operation: "queues" });
 }
 
 async function drain(call: Call): Promise<void> {

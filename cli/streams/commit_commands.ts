@@ -28,14 +28,13 @@ async function commit(call: Call): Promise<void> {
 
 async function state(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
-  let options = shardChoiceOf(call.flags);
+  const options = shardChoiceOf(call.flags);
   await using client = await call.connect();
   const handle = client.stream(stream);
   if (options.key === undefined && options.shard === undefined) {
     const { shards } = await handle.routing();
-    const advice = "only shard 0 is read: give the --key or --shard of the commit";
-    if (shards > 1) call.host.err(`warning: ${stream} has ${shards} shards, and ${advice}\n`);
-    options = { shard: 0 };
+    const advice = "give the --key or --shard of the commit";
+    if (shards > 1) usageError(`${stream} has ${shards} shards: ${advice}`);
   }
   const { value, version, asOf } = await handle.state(name, options);
   if (value === null) {

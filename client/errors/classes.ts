@@ -1,8 +1,9 @@
 // One class per kind of failure (the table in spec/client.md §4). Each adds the fields that a
 // caller acts on, and a default for `retryable` when the broker sends no retry class.
 
+import type { PublishResult } from "../types.ts";
 import { brand, FelixError } from "./felix_error.ts";
-import type { FelixErrorInit } from "./felix_error.ts";
+import type { FelixErrorCode, FelixErrorInit } from "./felix_error.ts";
 
 /** Where a {@link ConnectionError} happened. */
 export type ConnectionPhase = "dial" | "handshake" | "auth" | "request";
@@ -302,6 +303,25 @@ export class JobError extends FelixError {
   }
 }
 
+/**
+ * `publishMany` did not store every record. If it stored none, `code` is that of the first failure,
+ * which is the `cause`. If it stored some or may have, `code` is `outcome_unknown`.
+ */
+export class PublishManyError extends FelixError {
+  /** Name of the class. */
+  override readonly name = "PublishManyError";
+  /** The outcome of each record, in the order of the call. */
+  readonly outcomes: readonly PromiseSettledResult<PublishResult>[];
+  /** Creates the error. */
+  constructor(
+    code: FelixErrorCode,
+    init: FelixErrorInit & { outcomes: readonly PromiseSettledResult<PublishResult>[] },
+  ) {
+    super(code, init);
+    this.outcomes = init.outcomes;
+  }
+}
+
 brand({
   AuthError,
   ClosedError,
@@ -317,6 +337,7 @@ brand({
   OverloadedError,
   ProducerError,
   ProtocolError,
+  PublishManyError,
   ShardUnavailableError,
   StaleClaimError,
   SubscriptionLaggedError,

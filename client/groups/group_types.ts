@@ -2,6 +2,7 @@
 // queue: each record is claimed by one member at a time and is redelivered until a member settles
 // it. Delivery is at least once.
 
+import type { ShardUnavailableError } from "../errors/classes.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
 import type {
@@ -96,11 +97,12 @@ export interface BlockingRecord extends RecordReference {
 /** Options for listing the groups of a stream. */
 export interface ListGroupsOptions extends CallOptions {
   /**
-   * Waits until every shard has a leader that serves its groups, which needs a durable stream. By
-   * default, the list waits three seconds for such a shard, or half of a short `timeoutMs`, and
-   * then omits it with a warning. A token for single groups may miss it without either.
+   * Accepts a list that lacks shards. By default, the call waits until every shard has a leader,
+   * and fails at its timeout. With `onPartial`, it waits three seconds, or half of a short
+   * `timeoutMs`, passes the reason to this function, and returns the other shards. A token for
+   * single groups cannot always detect a missing shard.
    */
-  readonly allShards?: boolean;
+  readonly onPartial?: (error: ShardUnavailableError) => void;
 }
 
 /** One shard of one of a stream's groups. */
@@ -176,6 +178,7 @@ export interface GroupHandle {
    * With `ifNew`, it moves only where the group has no position yet. A `Date` moves each shard to
    * its first record that was appended then or later, or else to its end; it also needs the
    * permission to read the stream.
+   * @throws {InvalidArgumentError} one offset is given for several shards
    */
   seek(
     to: StartPosition | Date | Readonly<Record<number, StartPosition>>,

@@ -10,7 +10,6 @@ import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on, reportingOwner } from "../testing/scripts.ts";
-import { captureWarnings } from "../../tests/support/warnings.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
 
 const entry = (group: string): GroupListEntry => ({
@@ -93,19 +92,14 @@ test("a list waits for a shard that is changing its leader", async () => {
   assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
 });
 
-test("a list omits a shard that stays without a leader, with a warning", async () => {
-  using warnings = captureWarnings(/groups\(\) leaves out shards: only 0 of the 1/);
+test("with onPartial, a list omits a shard that stays without a leader", async () => {
   await using broker = await withLog(Infinity, "on_commit");
   await using client = await connectTo(broker);
-  assertEquals([await client.stream("orders").groups(), warnings.texts.length], [[], 1]);
-});
-
-test("a list with a short time limit omits such a shard before its end", async () => {
-  using _warnings = captureWarnings(/groups\(\) leaves out shards/);
-  await using broker = await withLog(Infinity, "on_commit");
-  await using client = await connectTo(broker);
-  for (const timeoutMs of [150, 2000]) {
-    assertEquals(await client.stream("orders").groups({ timeoutMs }), []);
+  for (const limit of [{}, { timeoutMs: 150 }, { timeoutMs: 2000 }]) {
+    const codes: string[] = [];
+    const onPartial = ({ code }: { code: string }) => codes.push(code);
+    assertEquals(await client.stream("orders").groups({ ...limit, onPartial }), []);
+    assertEquals(codes, ["shard_unavailable"]);
   }
 });
 
@@ -116,7 +110,6 @@ test("a list does not wait for a stream in memory, which has no groups", async (
 });
 
 test("a list does not wait for a leader that names no shards to this token", async () => {
-  using warnings = captureWarnings(/groups\(\) leaves out shards/);
   const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   await using withGroup = await ScriptedBroker.start(servedFrom(1));
   await using without = await ScriptedBroker.start(on("extension", (stream, { request_id }) => {
@@ -133,10 +126,7 @@ test("a list does not wait for a leader that names no shards to this token", asy
   await using entry = await ScriptedBroker.start(reporting, { features });
   await using client = await connectTo(entry);
   assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
-  assertEquals([without.of("extension").length, warnings.texts], [1, []]);
-  // That leader may also be in a move.
-  const all = () => client.stream("orders").groups({ allShards: true, timeoutMs: 1000 });
-  await assertRejects(all, Error, "only 1 of the 3 shards");
+  assertEquals(without.of("extension").length, 1);
 });
 
 test("a list looks for the leader again when the one that it asked has gone", async () => {
@@ -151,17 +141,17 @@ test("a list looks for the leader again when the one that it asked has gone", as
   assertEquals((await client.stream("orders").groups()).map(({ group }) => group), ["b"]);
 });
 
-test("with allShards, a list waits however long no leader serves a shard", async () => {
-  await using broker = await ScriptedBroker.start(servedFrom(40));
+test("a list waits however long no leader serves a shard", async () => {
+  await using broker = await withLog(40, "on_commit");
   await using client = await connectTo(broker);
-  const listed = await client.stream("orders").groups({ allShards: true });
+  const listed = await client.stream("orders").groups();
   assertEquals(listed.map(({ group, committed }) => [group, committed]), [["b", 3n]]);
 });
 
-test("with allShards, a timeout says that a shard is not served", async () => {
-  await using broker = await ScriptedBroker.start(servedFrom(Infinity));
+test("a timeout says that a shard is not served", async () => {
+  await using broker = await withLog(Infinity, "on_commit");
   await using client = await connectTo(broker);
-  const list = () => client.stream("orders").groups({ allShards: true, timeoutMs: 1000 });
+  const list = () => client.stream("orders").groups({ timeoutMs: 1000 });
   await assertRejects(list, Error, "only 0 of the 1 shards");
 });
 

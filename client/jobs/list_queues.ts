@@ -4,7 +4,8 @@
 
 import type { QueueEntry } from "@felix/wire";
 import { parseAdvertisedAddress } from "../internal/address.ts";
-import { NotFoundError } from "../errors/classes.ts";
+import { NotFoundError, ShardUnavailableError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { guardedRequest } from "../call/call_guard.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -15,8 +16,7 @@ import type { QueueHandle, QueueSummary } from "./queue_types.ts";
 
 /** Maximum queues whose counts are fetched concurrently. */
 const COUNT_BATCH = 8;
-/** The longest wait for brokers to agree about the leaders, and the pause between two rounds. */
-const AGREE_MS = 1000;
+/** The pause before brokers that disagree about the leaders are asked again. */
 const ASK_AGAIN_MS = 100;
 
 interface Parts {
@@ -32,38 +32,37 @@ interface Reports {
   readonly unreadable: Map<string, string>;
 }
 
-/**
- * The names of the queues, by stream and then by group. A stream whose journal a broker cannot read
- * is left out, with a warning.
- * @throws {UnsupportedError}
- */
+/** A queue's names, or a stream whose journal a broker cannot read. */
+type Listed = QueueEntry & { readonly error?: FelixError };
+
+/** The names of the queues, by stream and then by group. @throws {UnsupportedError} */
 export function findQueues(
   parts: Parts,
   namespace: string,
   options: CallOptions,
-): Promise<QueueEntry[]> {
+): Promise<Listed[]> {
   const { core } = parts;
   return guardedRequest(core, "queues", options, async (guard) => {
     const found = new Map<string, QueueEntry>();
     const unreadable = new Map<string, string>();
-    const call = { operation: "queues", resource: namespace, guard };
+    const about = { operation: "queues", resource: namespace };
+    const call = { ...about, guard };
     const askAll = () => askLeaders(parts, namespace, { found, unreadable });
-    let endMs: number | undefined;
     while (!await withRetries(core, call, askAll)) {
-      // A caller with a short time limit gets what has been found.
-      const leftMs = guard.deadlineMs - guard.startedMs - guard.elapsedMs;
-      endMs ??= guard.elapsedMs + Math.min(AGREE_MS, leftMs / 3);
-      if (guard.elapsedMs + ASK_AGAIN_MS > endMs) {
-        core.hooks.warn("queues() may leave out a queue that is new or moving; call it again");
-        break;
-      }
+      const message = "the brokers disagree about the leaders, so a queue may be new or moving";
+      guard.lastError = new ShardUnavailableError({ message, ...about });
       await guard.delay(ASK_AGAIN_MS);
     }
+    const listed = new Map<string, Listed>(found);
     for (const [stream, message] of unreadable) {
-      core.hooks.warn(`queues() leaves out ${stream}: ${message}`);
+      const resource = `${namespace}/${stream}`;
+      const error = new FelixError("broker_error", { message, ...about, resource });
+      const known = [...found.values()].filter((queue) => queue.stream === stream);
+      for (const { group } of known.length > 0 ? known : [{ group: "" }]) {
+        listed.set(`${stream}\0${group}`, { stream, group, error });
+      }
     }
-    const names = [...found.keys()].sort().map((key) => found.get(key)!);
-    return names.filter(({ stream }) => !unreadable.has(stream));
+    return [...listed.keys()].sort().map((key) => listed.get(key)!);
   });
 }
 
@@ -97,11 +96,12 @@ async function askLeaders(
 
 /** Adds the counts to each name. A queue whose stream was deleted meanwhile is left out. */
 export async function countQueues(
-  names: readonly QueueEntry[],
+  names: readonly Listed[],
   open: (name: QueueEntry) => Pick<QueueHandle, "counts">,
   options: CallOptions,
 ): Promise<QueueSummary[]> {
-  const summarize = async (entry: QueueEntry): Promise<QueueSummary[]> => {
+  const summarize = async (entry: Listed): Promise<QueueSummary[]> => {
+    if (entry.error !== undefined) return [unreadableQueue(entry, entry.error)];
     try {
       return [{
         name: entry.stream,
@@ -118,4 +118,17 @@ export async function countQueues(
     all.push(...(await Promise.all(names.slice(at, at + COUNT_BATCH).map(summarize))).flat());
   }
   return all;
+}
+
+/** Its `counts` throws, and is not enumerable, so that the list can still be printed. */
+function unreadableQueue({ stream, group }: QueueEntry, error: FelixError): QueueSummary {
+  const summary = {
+    name: stream,
+    group,
+    error,
+    get counts(): never {
+      throw error;
+    },
+  };
+  return Object.defineProperty(summary, "counts", { enumerable: false });
 }

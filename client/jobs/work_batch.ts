@@ -16,10 +16,8 @@ const OPERATION = "queue.workBatch";
 export function batching<Data, Result>(
   handler: BatchHandler<Data, Result>,
   batchOptions: BatchOptions<Data>,
-  warnOnce: (message: string) => void,
 ): [handler: (job: Job<Data>) => Promise<unknown>, options: WorkOptions<Data>, gate: WorkerGate] {
   checkHandler(handler, OPERATION);
-  const warn = (problem: string): void => warnOnce(`${OPERATION}: ${problem}`);
   /** By `ref`, how each job whose run has started joins its batch once its data is checked. */
   const joins = new Map<string, (job: Job<Data>) => Promise<unknown>>();
 
@@ -55,7 +53,7 @@ export function batching<Data, Result>(
       const joined = jobs.flatMap((job, at) => job === undefined ? [] : [{ job, at }]);
       if (joined.length === 0) return [];
       const returned: unknown = await handler(joined.map(({ job }) => withoutSteps(job)));
-      const list = outcomesIn(returned, joined.length, warn);
+      const list = outcomesIn(returned, joined.length);
       const byPlace: unknown[] = [];
       if (list?.length === joined.length) joined.forEach(({ at }, n) => byPlace[at] = list[n]);
       else if (list !== null) {

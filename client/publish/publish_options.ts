@@ -5,7 +5,7 @@ import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { StreamCheckpoint } from "../subscribe/checkpoint.ts";
-import type { AckMode, CallOptions, Offset } from "../types.ts";
+import type { AckMode, CallOptions, Offset, PublishResult } from "../types.ts";
 import type { RecordFields } from "./record_blocks.ts";
 
 /** Settings of `publish` and `publishBatch`; those of `RecordFields` apply to every record. */
@@ -70,25 +70,7 @@ export interface IfUnchanged {
   readonly since: StreamCheckpoint | undefined;
 }
 
-/** The result of a publish. */
-export interface PublishResult {
-  /** Offset of the first record (record *i* is at `offset + i`); `null` if not reported. */
-  readonly offset: Offset | null;
-  /** Records in the frame. */
-  readonly count: number;
-  /** The target shard; `null` if the stream's shard count is unknown. */
-  readonly shard: number | null;
-  /** Address of the broker that received the publish. */
-  readonly broker: string;
-  /** Whether that broker forwarded the publish to the shard's owner. */
-  readonly forwarded: boolean;
-  /** Number of times the publish was sent. */
-  readonly attempts: number;
-  /** True only if the publish was resent after an attempt with an unknown outcome. */
-  readonly mayBeDuplicated: boolean;
-  /** Only with `dedupeMs`: whether an earlier publish or attempt has stored this id. */
-  readonly duplicate?: boolean;
-}
+export type { PublishResult };
 
 /** The result of a frame, in which each record may have had an id of its own. */
 export interface FrameResult extends PublishResult {

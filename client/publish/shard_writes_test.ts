@@ -66,8 +66,8 @@ test("a call with an option that the broker would ignore fails as unsupported", 
     () => orders.publish("p", { id: "a", dedupeMs: 1000 }),
     () => orders.publish("p", { ifUnchanged: { subjects: ["a"], since } }),
     () => orders.commit("p", { shard: 1 }),
-    () => orders.trim(1n, { expectedOffset: 1n }),
-    () => orders.subscribe({ end: 1n }),
+    () => orders.trim(1n, { expectedOffset: 1n, shard: 0 }),
+    () => orders.subscribe({ end: 1n, shard: 0 }),
     () => orders.ackDurability(),
   ];
   for (const call of calls) await assertRejects(call, errors.UnsupportedError);
@@ -77,10 +77,9 @@ test("records with mixed keys reach their shards and fail independently", async 
   await using broker = await answering([]);
   await using client = await connectTo(broker);
   const keyed = [..."abacdb"].map((key, at) => ({ key, payload: `${key}${at}` }));
-  const results = await client.stream("orders").publishMany([...keyed, {
-    payload: "p",
-    headers: { a: "1" },
-  }]);
+  const records = [...keyed, { payload: "p", headers: { a: "1" } }];
+  const publish = () => client.stream("orders").publishMany(records);
+  const results = [...(await assertRejects(publish, errors.PublishManyError)).outcomes];
   assertEquals(results.pop()!.status, "rejected");
   const found = results.map((result) => {
     if (result.status === "rejected") throw result.reason;
@@ -145,7 +144,8 @@ test("a trim is never resent, and rejections keep their error codes", async () =
   };
   await using broker = await answering([{ type: "trim_ok", oldest: 3n }, MISMATCH, refusal]);
   await using client = await connectTo(broker);
-  const trim = () => client.stream("orders").trim(3n, { expectedOffset: 5n, headers: "note" });
+  const trim = () =>
+    client.stream("orders").trim(3n, { shard: 0, expectedOffset: 5n, headers: "note" });
   assertEquals(await trim(), { offset: null, oldest: 3n });
   await assertRejects(trim, errors.OffsetMismatchError);
   assertEquals((await assertRejects(trim, errors.FelixError)).code, "stream_has_commits");

@@ -5,6 +5,8 @@ import { toBytes } from "../internal/bytes.ts";
 import { logField } from "../groups/settle_request.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
+import { requireOneShard } from "../routing/implied_shard.ts";
+import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
 import { namedShard, requireOffset } from "../routing/shard_choice.ts";
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
@@ -12,7 +14,7 @@ import { conditionError } from "./publish_if.ts";
 
 /** Settings of `StreamHandle.trim`. */
 export interface TrimOptions extends CallOptions {
-  /** The shard to trim; default 0, with a warning if there are several. */
+  /** The shard to trim; required if the stream has several. */
   readonly shard?: number;
   /** The shard's next offset; if it differs, nothing is trimmed. */
   readonly expectedOffset: Offset;
@@ -32,7 +34,7 @@ export interface TrimResult {
 
 /** Trims a shard. @throws {OffsetMismatchError} the shard's next offset differs */
 export async function trim(
-  context: LeaderContext,
+  context: LeaderContext & { readonly queries: Queries },
   route: Route,
   before: Offset,
   options: TrimOptions,
@@ -47,6 +49,7 @@ export async function trim(
     ...logField(options.logId),
     ...(options.headers === undefined ? {} : { headers: toBytes(options.headers, operation) }),
   };
+  if (options.shard === undefined) await requireOneShard(context, route, operation, options);
   const { answer, ...by } = await askShard(context, route, shard, {
     operation,
     feature: "headTrim",

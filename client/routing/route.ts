@@ -36,8 +36,6 @@ export class Route {
   shardCountAskedMs = -Infinity;
   /** The lookup in flight. */
   loading: Promise<void> | null = null;
-  /** The request for the shard count that warnings of an implied shard wait for. */
-  countLookup: Promise<void> | null = null;
   /** Creates the stream or cache if missing; set by the first handle with `{ create: true }`. */
   ensure: (() => Promise<void>) | null = null;
   /** Whether `ensure` has succeeded. */

@@ -45,6 +45,11 @@ function isOld(route: Route): boolean {
   return monotonicMs() - route.shardCountAskedMs >= SHARD_COUNT_TTL_MS;
 }
 
+/** Whether a broker has recently reported that the stream has one shard. */
+export function hasOneShard(route: Route): boolean {
+  return route.shardCount === 1 && !isOld(route);
+}
+
 /** The shard of a key; fetches the shard count if it is unknown or stale. */
 export async function shardOfKey(
   parts: Parts,

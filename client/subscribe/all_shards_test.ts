@@ -29,13 +29,13 @@ test("a subscription reads all shards, in order within each", async () => {
   assertEquals(await read(all, 1), ["live"]);
 });
 
-test("a subscription with `shard` or a start offset reads only one shard", async () => {
+test("a subscription with `shard` reads only one shard", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 4) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
   await using second = await stream.subscribe({ start: "earliest", shard: 1 });
   assertEquals([second.shard, await read(second, 4)], [1, ["1/0", "1/1", "1/2", "1/3"]]);
-  await using first = await stream.subscribe({ start: 2n });
+  await using first = await stream.subscribe({ start: 2n, shard: 0 });
   assertEquals([first.shard, await read(first, 2), first.position], [0, ["0/2", "0/3"], 3n]);
   assertEquals(broker.of("subscribe").length, 2);
 });

@@ -7,10 +7,10 @@ import {
   AuthError,
   ClosedError,
   CursorError,
+  NotFoundError,
   SubscriptionLostError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import type { EventSender } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
@@ -19,17 +19,22 @@ import type { Turn } from "../testing/turns.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
 
 test("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
-  const deleted: Turn = (events) => {
+  await using broker = await scripted((events) => events.finish());
+  await using client = await connectTo(broker);
+  await using subscription = await open(client);
+  for await (const _event of subscription) assert(false, "there is nothing");
+  assertEquals(broker.starts.length, 1);
+});
+
+test("the deletion of the stream is thrown", async () => {
+  await using broker = await scripted((events) => {
     events.send({ type: "stream_deleted", subscription_id: 1n });
     events.finish();
-  };
-  for (const turn of [deleted, (events: EventSender) => events.finish()]) {
-    await using broker = await scripted(turn);
-    await using client = await connectTo(broker);
-    await using subscription = await open(client);
-    for await (const _event of subscription) assert(false, "there is nothing");
-    assertEquals(broker.starts.length, 1);
-  }
+  });
+  await using client = await connectTo(broker);
+  await using subscription = await open(client);
+  await assertRejects(() => Array.fromAsync(subscription), NotFoundError, "deleted");
+  assertEquals(broker.starts.length, 1);
 });
 
 test("a terminal error from the broker is thrown", async () => {

@@ -15,7 +15,7 @@ import { EventQueue } from "./event_queue.ts";
 import { EventReader } from "./event_reader.ts";
 import type { EventSink, IncomingBatch } from "./event_reader.ts";
 import { GapDetector } from "./gap_detector.ts";
-import { isOtherLog, laggedError, lostError } from "./feed_failures.ts";
+import { deletedError, isOtherLog, laggedError, lostError } from "./feed_failures.ts";
 import type { HistoryOrder } from "./history_order.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { OpenSubscription } from "./open_subscription.ts";
@@ -328,8 +328,10 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
       return true;
     }
     switch (end.kind) {
-      case "finished":
       case "deleted":
+        this.#end(deletedError("stream", "subscribe", this.resource));
+        return false;
+      case "finished":
       case "refused":
         this.#end(end.kind === "refused" ? end.error : null);
         return false;

@@ -1,4 +1,4 @@
-// The two errors that end a resumable subscription. Both carry the offset from which the
+// The errors that end a subscription. Those of a resumable one carry the offset from which the
 // application can resubscribe without gaps or duplicates.
 
 import {
@@ -46,4 +46,14 @@ export function lostError(
     retryable: !(cause instanceof AuthError) || cause.retryable,
     cause,
   });
+}
+
+/** The broker has reported that the stream or cache is deleted. */
+export function deletedError(
+  kind: "stream" | "cache",
+  operation: string,
+  resource: string,
+): NotFoundError {
+  const message = `the ${kind} was deleted`;
+  return new NotFoundError({ message, operation, resource, retryable: false });
 }

@@ -30,12 +30,3 @@ export function checkFiltersServed(
   need("subjects", DENO_FEATURE_SUBJECTS, "subjects", "filter by subject");
   need("newest", DENO_FEATURE_NEWEST, "last", "find the last records");
 }
-
-/** @throws {InvalidArgumentError} filters are combined with an offset, for several shards */
-export function checkOneShard(subjects: unknown, shardCount: number, operation: string): void {
-  if (subjects === undefined || shardCount === 1) return;
-  const message =
-    `an offset belongs to one shard, and the subjects can be in any of ${shardCount}` +
-    ": name the shard, use last, or resume from a checkpoint";
-  throw new InvalidArgumentError({ message, operation });
-}

@@ -11,7 +11,7 @@ import { checkedFilters } from "./subjects.ts";
 /** The behavior when a subscription's client-side buffer is full. */
 export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 
-/** Settings of `StreamHandle.subscribe`. */
+/** Settings of `StreamHandle.subscribe`. `signal` also closes the open subscription. */
 export interface SubscribeOptions extends CallOptions {
   /**
    * Where to start; default `latest`, or `earliest` if `end` is set. With a `Date`, each shard of a
@@ -31,8 +31,8 @@ export interface SubscribeOptions extends CallOptions {
   /** End offset, exclusive: the subscription ends there. Durable streams only. */
   readonly end?: Offset;
   /**
-   * Shard to read; default all. If `start` or `end` is an offset the default is 0; on a stream
-   * with several shards the client then warns, or refuses the call if it has `subjects`.
+   * Shard to read; default all. On a stream with several shards, it is required if `start` or `end`
+   * is an offset.
    */
   readonly shard?: number;
   /**

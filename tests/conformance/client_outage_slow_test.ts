@@ -2,7 +2,7 @@
 // its status (spec/client.md §7, §14, §16).
 
 import { AuthError, SubscriptionLostError } from "@felix/client/errors";
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -48,7 +48,6 @@ for (const failure of ["fails", "has only an expired token"]) {
     source.next = () => broker.mintToken(PERMISSIONS);
     assertEquals((await events.readBatch(1))[0]!.text(), "meanwhile");
     for await (const item of watch) {
-      assert(item.type !== "shardClosed");
       if (item.type === "change") break;
     }
     await poll(() => jobs.includes("meanwhile"), { what: "the job" });

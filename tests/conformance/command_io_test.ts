@@ -45,12 +45,10 @@ async function streams(felix: Felix, task: Felix): Promise<void> {
   await fails(felix, 2, "sub wide --from 3");
   await fails(felix, 2, "sub wide --shard 8");
   await done(felix, "stream commit wide paid --put a=1");
-  const state = await felix("stream state wide a");
-  assertEquals([state.code, state.out], [0, "1\n"]);
-  assertMatch(state.err, /^warning: wide has \d shards, and only shard 0 is read: .*--key.*\n$/);
-  await done(felix, "stream state wide a --shard 0");
+  await fails(felix, 2, "stream state wide a");
+  assertEquals(await done(felix, "stream state wide a --shard 0"), "1\n");
   for (const line of ["group create wide views --from 1", "group seek wide views 1 --yes"]) {
-    assertMatch((await felix(line)).err, /^warning: wide has \d shards; .*--shard\n/);
+    await fails(felix, 2, line);
     await done(felix, `${line} --shard 0`);
   }
 }

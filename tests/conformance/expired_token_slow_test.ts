@@ -31,9 +31,8 @@ Deno.test("an expired token ends publishes, reads, polls and watches", async () 
     for await (const _ of events);
   };
   await assertRejects(lost, Error, "could not be resumed");
-  for await (const item of watch) {
-    if (item.type === "shardClosed") assertEquals(item.error.code, "unauthenticated");
-  }
+  const ended = await Array.fromAsync(watch).then(() => "no error", (error) => error.code);
+  assertEquals(ended, "unauthenticated");
   const refused = [
     felix.stream("events").publish("b"),
     felix.cache("sessions").put("a", "2"),

@@ -1,5 +1,5 @@
-// No call silently covers one shard of several (spec/client.md §7.5): an implied shard 0 is warned
-// of, and a `Date` is a position in every shard.
+// No call silently covers one shard of several (spec/client.md §7.5): an implied shard 0 is
+// refused, a batch stays in one shard, and a `Date` is a position in every shard.
 
 import type { FelixEvent, StreamHandle } from "@felix/client";
 import { InvalidArgumentError } from "@felix/client/errors";
@@ -15,37 +15,30 @@ const EPOCH = new Date(0);
 
 function start(): Promise<DevBroker> {
   const streams = [1, 3].map((shards) => ({ name: `s${shards}`, shards, durable: true }));
-  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+  const caches = [{ name: "c3", shards: 3 }];
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
   return DevBroker.start({ durable: true, catalog });
 }
 
 type Use = (stream: StreamHandle) => Promise<unknown>;
-
-/** The warnings of a new client that makes a call `times` times, and closes at once. */
-async function warningsOf(broker: DevBroker, name: string, use: Use, times = 3): Promise<string[]> {
-  const warnings: string[] = [];
-  const logger = { debug() {}, info() {}, warn: (text: string) => warnings.push(text), error() {} };
-  await using client = await connectTo(broker, { logger });
-  for (let call = 0; call < times; call++) await use(client.stream(name));
-  return warnings;
-}
 
 async function trim(stream: StreamHandle, choice: { shard?: number }): Promise<unknown> {
   const { next } = await stream.read({ shard: 0 });
   return await stream.trim(0n, { expectedOffset: next, ...choice });
 }
 
-const WARNED: readonly (readonly [Use, RegExp])[] = [
-  [(stream) => stream.read(), /read returns records of shard 0 only: .*last/],
-  [(stream) => stream.offsetAt(EPOCH), /offsetAt searches shard 0 only: .*Date/],
-  [(stream) => stream.subscribe({ start: 1n }), /follows shard 0 only: .*checkpoint/],
-  [(stream) => stream.subscribe({ end: 1n }), /follows shard 0 only/],
-  [(stream) => stream.state("a"), /state looks in shard 0 only: .*key/],
-  [(stream) => trim(stream, {}), /trim removes records of shard 0 only/],
-  [(stream) => stream.group("g").seek(1n), /seek applies one offset .*Date/],
+const REFUSED: readonly (readonly [Use, RegExp])[] = [
+  [(stream) => stream.read(), /a page belongs to one: .*last/],
+  [(stream) => stream.offsetAt(EPOCH), /own offsets: .*Date/],
+  [(stream) => stream.subscribe({ start: 1n }), /an offset belongs to one: .*checkpoint/],
+  [(stream) => stream.subscribe({ end: 1n }), /an offset belongs to one/],
+  [(stream) => stream.state("a"), /own state: .*key/],
+  [(stream) => trim(stream, {}), /an offset belongs to one: pass shard/],
+  [(stream) => stream.group("g").seek(1n), /an offset for each shard.*Date/],
+  [(stream) => stream.group("o", { ordered: true }).seek(0n), /an offset for each shard/],
 ];
 
-const QUIET: readonly Use[] = [
+const ACCEPTED: readonly Use[] = [
   (stream) => stream.read({ shard: 0 }),
   (stream) => stream.read({ last: 1 }),
   (stream) => stream.read({ subjects: ["a"] }),
@@ -62,20 +55,77 @@ async function publishToAll(stream: StreamHandle, text: string): Promise<void> {
   for (const shard of SHARDS) await stream.publish(text, { shard });
 }
 
-Deno.test("a call that only implies a shard warns once, and names the right call", async () => {
+Deno.test("a call that only implies a shard is refused, and names the right call", async () => {
   await using broker = await start();
   await using client = await connectTo(broker);
   await client.stream("s1").publish("a");
   await publishToAll(client.stream("s3"), "a");
-  for (const [use, pattern] of WARNED) {
-    const warnings = await warningsOf(broker, "s3", use);
-    assertEquals(warnings.length, 1, `${use}`);
-    assertMatch(warnings[0]!, /^default\/s3 has 3 shards, and /);
-    assertMatch(warnings[0]!, pattern);
-    assertEquals(await warningsOf(broker, "s3", use, 1), warnings, `${use}`);
-    assertEquals(await warningsOf(broker, "s1", use), [], `${use}`);
+  for (const [use, pattern] of REFUSED) {
+    await using fresh = await connectTo(broker);
+    for (const caller of [fresh, client]) {
+      const { message } = await assertRejects(() => use(caller.stream("s3")), InvalidArgumentError);
+      assertMatch(message, /^default\/s3 has 3 shards, and /);
+      assertMatch(message, pattern);
+      await use(caller.stream("s1"));
+    }
   }
-  for (const use of QUIET) assertEquals(await warningsOf(broker, "s3", use), [], `${use}`);
+  const wide = client.stream("s3");
+  await assertRejects(() => wide.trim(1n, { expectedOffset: 1n }), InvalidArgumentError);
+  assertEquals([(await wide.read({ last: 9 })).records.length, await wide.groups()], [3, []]);
+  for (const use of ACCEPTED) await use(wide);
+});
+
+Deno.test("a watch of several shards refuses one offset for all", async () => {
+  await using broker = await start();
+  await using client = await connectTo(broker);
+  const cache = client.cache("c3");
+  await assertRejects(
+    () => cache.watch({ prefix: "", from: 0n }),
+    InvalidArgumentError,
+    "3 shards",
+  );
+  await using _shard = await cache.watch({ prefix: "", from: 0n, shard: 1 });
+  await using _key = await cache.watch({ key: "k", from: 0n });
+});
+
+const NAMES = [..."abcdefgh"];
+const BY_SUBJECT = NAMES.map((subject) => ({ payload: subject, subject }));
+const BY_KEY = NAMES.map((key) => ({ payload: key, key }));
+
+Deno.test("a batch whose records select several shards is refused unsent", async () => {
+  await using broker = await start();
+  await using client = await connectTo(broker);
+  const batches: Use[] = [
+    (stream) => stream.publishBatch(BY_SUBJECT, { id: "1", dedupeMs: 1000 }),
+    (stream) => stream.publishBatch(BY_SUBJECT),
+    (stream) => stream.publishBatch(["plain", ...BY_KEY]),
+    (stream) => stream.publishBatch(BY_SUBJECT, { delayMs: 1 }),
+    async (stream) => (await stream.producer()).publishBatch(BY_SUBJECT),
+    async (stream) => (await stream.producer()).publishBatches([["plain"], BY_SUBJECT]),
+  ];
+  const conditional: Use = (stream) => stream.publishBatch(BY_SUBJECT, { expectedOffset: 0n });
+  for (const use of [conditional, ...batches]) {
+    await using fresh = await connectTo(broker);
+    for (const caller of [fresh, client]) {
+      await assertRejects(() => use(caller.stream("s3")), InvalidArgumentError, "use publishMany");
+    }
+    await use(fresh.stream("s1"));
+  }
+  const wide = client.stream("s3");
+  assertEquals((await wide.read({ last: 9 })).records, []);
+  for (const choice of [{ key: "k" }, { shard: 2 }]) await wide.publishBatch(BY_SUBJECT, choice);
+});
+
+Deno.test("a batch and a batcher route by a record's own key", async () => {
+  await using broker = await start();
+  await using client = await connectTo(broker);
+  const wide = client.stream("s3");
+  await using batcher = wide.batcher();
+  for (const record of BY_KEY) {
+    const { shard } = await wide.publish("", { key: record.key });
+    assertEquals((await wide.publishBatch(["plain", record])).shard, shard);
+    assertEquals((await batcher.add(record)).shard, shard);
+  }
 });
 
 /** Gives each shard another offset for the returned time. Shard 2 has no record after it. */

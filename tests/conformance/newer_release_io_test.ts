@@ -1,10 +1,11 @@
 // A broker finds logs that a newer release wrote (spec/storage.md §3.1, spec/jobs.md §6).
 
 import { FelixError } from "@felix/client/errors";
-import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { connectTo } from "../support/dev_client.ts";
+import { felixConnectedTo } from "../support/felix_command.ts";
 import { DevBroker } from "../support/servers.ts";
 
 /** Gives the segments of the journal of the stream `events` a later version. */
@@ -31,12 +32,14 @@ Deno.test("a newer release's journal is reported as such, and hides no other que
   upgradeJournal(broker.state);
   await broker.restart();
 
-  const warnings: string[] = [];
-  const logger = { debug() {}, info() {}, error() {}, warn: (line: string) => warnings.push(line) };
-  await using client = await connectTo(broker, { logger });
-  assertEquals((await client.queues()).map(({ name }) => name), ["wide"]);
-  assertMatch(warnings.join(), /leaves out events: .*newer release/);
+  await using client = await connectTo(broker);
+  const [events, wide] = await client.queues();
+  assertEquals([events!.name, wide!.name, wide!.counts.delayed], ["events", "wide", 1]);
+  assertEquals(assertThrows(() => events!.counts, FelixError, "newer release"), events!.error);
   await assertRejects(() => client.queue("events").counts(), FelixError, "newer release");
+  const { code, out, err } = await felixConnectedTo(broker)("queue list");
+  assert(code !== 0 && out.includes("wide"), out);
+  assertMatch(err, /events: .*newer release/);
   const output = broker.stdout + broker.stderr;
   assertMatch(output, /newer_release/);
   assert(!/corruption|repair/.test(output), output);

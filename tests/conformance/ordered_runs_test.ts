@@ -7,7 +7,6 @@ import { connectTo } from "../support/dev_client.ts";
 import { testInMemory } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
-import { captureWarnings } from "../support/warnings.ts";
 
 const BY_SHARD = { ordered: "shard" } as const;
 const QUICK = { retry: { baseMs: 1, maxMs: 2 }, onError() {} };
@@ -276,20 +275,34 @@ testInMemory("halving gives up once the calls have failed for 30 seconds", async
   assertEquals([calls, (await group.deadLetters()).length], [1 + 3, COUNT]);
 });
 
-Deno.test("rejected outcomes of a batch count as successes, with one warning", async () => {
-  using warnings = captureWarnings(/rejected outcomes.*new Error\(each.reason\)/);
+Deno.test("a rejected outcome of a batch fails its record or job", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
-  const queue = client.queue("events");
+  const queue = client.queue<string, unknown>("events");
   const group = client.group("events", "view");
-  const handle = (values: unknown[]) =>
-    Promise.allSettled(values.map((value) => value === "bad" ? Promise.reject("503") : value));
-  await using _worker = queue.workBatch((jobs) => handle(jobs.map(({ data }) => data)));
-  await using _member = group.consumeBatch((records) => handle(records.map((one) => one.json())));
-  for (const [data, count] of [["good", 0], ["bad", 2], ["bad", 2]] as const) {
-    await (await queue.add(data)).result();
-    await drained(group);
-    assertEquals(warnings.texts.length, count);
-  }
+  const runs: string[] = [];
+  const handle = (by: string, values: unknown[]) =>
+    Promise.allSettled(values.map((value) => {
+      const isFirst = !runs.includes(`${by} ${value}`);
+      runs.push(`${by} ${value}`);
+      if (!isFirst || value === "good") return value;
+      return Promise.reject(value === "text" ? "503" : new Error("down"));
+    }));
+  const options = { retry: { baseMs: 1 }, onError() {} };
+  await using _worker = queue.workBatch(
+    (jobs) => handle("job", jobs.map(({ data }) => data)),
+    options,
+  );
+  await using _member = group.consumeBatch(
+    (records) => handle("record", records.map((one) => one.json())),
+    options,
+  );
+  for (const data of ["good", "text", "error"]) await (await queue.add(data)).result();
+  await drained(group);
+  const expected = ["error", "error", "good", "text", "text"];
+  assertEquals(
+    runs.sort(),
+    ["job", "record"].flatMap((by) => expected.map((each) => `${by} ${each}`)),
+  );
   assertEquals(await group.deadLetters(), []);
 });

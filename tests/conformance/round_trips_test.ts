@@ -121,12 +121,12 @@ const ROWS: Readonly<Record<string, Row>> = {
   "stream.publish": [1, 1, ({ stream }) => stream.publish("a")],
   "stream.publishBatch": [1, 1, ({ stream }) => stream.publishBatch(["a", "b"])],
   "stream.publishMany": [2, 1, ({ stream }) => stream.publishMany([{ key: "k", payload: "a" }])],
-  "stream.read": [1, 1, ({ stream }) => stream.read({ from: 0n })],
-  "stream.offsetAt": [1, 1, ({ stream }) => stream.offsetAt(new Date(0))],
+  "stream.read": [2, 1, ({ stream }) => stream.read({ from: 0n })],
+  "stream.offsetAt": [2, 1, ({ stream }) => stream.offsetAt(new Date(0))],
   "stream.commit": [1, 1, ({ stream }) => stream.commit("a", { changes: { a: "b" } })],
-  "stream.state": [1, 1, ({ stream }) => stream.state("a")],
+  "stream.state": [2, 1, ({ stream }) => stream.state("a")],
   "stream.trim": [
-    1,
+    2,
     1,
     after(
       (_, near) => near.stream.publish("a"),
@@ -135,7 +135,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   ],
   "stream.ackDurability": [1, 1, ({ stream }) => stream.ackDurability()],
   "stream.routing": [1, 1, ({ stream }) => stream.routing()],
-  "stream.groups": [2, 2, ({ stream }) => stream.groups()],
+  "stream.groups": [2, 1, ({ stream }) => stream.groups()],
   "stream.subscribe": [3, 2, ({ stream }) => stream.subscribe()],
   "stream.producer": [2, 2, ({ stream }) => stream.producer()],
   "producer.publish": [

@@ -182,7 +182,7 @@ Deno.test({
 Deno.test({
   name: "under `block` a stalled subscriber causes backpressure before much is buffered",
   fn: () =>
-    besideSlowReader({ FELIX_PUB_INGRESS_WAIT: "true" }, async (broker, publisher, events) => {
+    besideSlowReader({}, async (broker, publisher, events) => {
       const total = 640; // 40 MiB
       const sending = (async () => {
         for (let sent = 1; sent <= total; sent++) {
@@ -212,10 +212,12 @@ Deno.test({
     }),
 });
 
+const SHEDDING = { FELIX_PUB_INGRESS_WAIT: "false" };
+
 Deno.test({
   name: "under `block` unacked publishes wait for a paused subscriber, without loss",
   fn: () =>
-    besideSlowReader({}, async (broker, publisher, events) => {
+    besideSlowReader(SHEDDING, async (broker, publisher, events) => {
       const total = 384; // 24 MiB; records beyond the queue's capacity wait
       for (let sent = 1; sent <= total; sent++) {
         await publisher.send(publish({ payloads: [numbered(sent)] }));
@@ -249,9 +251,9 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block`, unacked publishes to a stalled shard are dropped, while other streams work",
+  name: "under `block`, a broker that sheds drops unacked publishes, and other streams work",
   fn: () =>
-    besideSlowReader({}, async (broker, publisher) => {
+    besideSlowReader(SHEDDING, async (broker, publisher) => {
       for (let sent = 1; sent <= 640; sent++) {
         await publisher.send(publish({ payloads: [numbered(sent)] }));
       }

@@ -28,7 +28,7 @@ const WRITES: Readonly<Record<string, Write>> = {
   spread: each((stream, recordKey) => stream.publish("x", { recordKey, spread: true })),
   plain: each((stream, key) => stream.publish("x", { key })),
   commit: (stream, _, shard) => stream.commit("x", { shard }),
-  batch: (stream, subjects) => stream.publishBatch(recordsOf(subjects)),
+  batch: (stream, subjects) => stream.publishBatch(recordsOf(subjects), { key: subjects[0]! }),
   many: (stream, subjects) => stream.publishMany(recordsOf(subjects)),
   noise: (stream, _, shard) => stream.publishBatch(recordsOf(Array(300).fill("z")), { shard }),
   async producer(stream, subjects) {

@@ -32,6 +32,7 @@ import "./drain_test.ts";
 import "./durable_cache_slow_test.ts";
 import "./durable_test.ts";
 import "./expired_token_slow_test.ts";
+import "./feed_signals_test.ts";
 import "./first_mistakes_test.ts";
 import "./forbidden_test.ts";
 import "./frames_test.ts";

@@ -24,11 +24,12 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     assertEquals(codeOf(await api("GET streams/events/records?from=9")), "409 cursor_in_future");
   });
 
-  await test.step("a page that implies shard 0 of several has a warning", async () => {
-    const warningOf = async (path: string) => (await api(`GET streams/${path}`)).json.warning;
-    assertMatch(await warningOf("wide/records"), /^wide has \d shards.* shard 0 only: give shard/);
+  await test.step("a page that implies shard 0 of several is refused", async () => {
+    const refused = await api("GET streams/wide/records");
+    assertEquals(codeOf(refused), "400 invalid_argument");
+    assertMatch(JSON.stringify(refused.json), /wide has \d shards.* pass shard/);
     for (const path of ["events/records", "wide/records?shard=0", "wide/records?last=1"]) {
-      assertEquals(await warningOf(path), undefined, path);
+      assertEquals((await api(`GET streams/${path}`)).status, 200, path);
     }
   });
 

@@ -2,12 +2,13 @@
 // spec/semantics.md §12 by number). Nothing is lost or duplicated; an unrecoverable break is
 // reported as an item.
 
-import { assert, assertEquals, assertInstanceOf } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Message } from "@felix/wire";
 import {
   AuthError,
   ClosedError,
   CursorError,
+  NotFoundError,
   SubscriptionLostError,
 } from "../../errors/classes.ts";
 import type { EventSender } from "../../../tests/scripted/broker_stream.ts";
@@ -129,9 +130,7 @@ test("a watch resuming past the log's end closes; a `retained` one starts over",
   assertEquals(await items(retained, 2), ["*a=1@1", "complete"]);
   broker.drop();
   assertEquals(await items(retained, 2), ["resnapshot 0", "*a=1@1"]);
-  const closed = await live.next();
-  assert(closed?.type === "shardClosed");
-  assertInstanceOf(closed.error, CursorError);
+  await assertRejects(() => live.next(), CursorError);
   assertEquals([await live.next(), broker.asked.length], [null, 3]);
 });
 
@@ -220,30 +219,26 @@ test("a redirected watch asks the new broker for the same start offset [RO9]", a
   assertEquals(client.metrics().redirects, 1n);
 });
 
-test("a permanent shard failure yields an item; other shards continue", async () => {
-  await using broker = await watchBroker(({ shard }) => ({
-    play: (events) => {
-      if (shard === 0) {
-        events.send({ type: "error", message: "gone", code: "forbidden", retry: "fatal" });
+test("a permanent failure of one shard ends the whole watch with its error", async () => {
+  const forbidden = { type: "error", message: "gone", code: "forbidden", retry: "fatal" } as const;
+  const deleted = { type: "stream_deleted", subscription_id: 1n } as const;
+  const ends = [[forbidden, AuthError], [deleted, NotFoundError], [null, ClosedError]] as const;
+  for (const [last, errorClass] of ends) {
+    await using broker = await watchBroker(({ shard }) => ({
+      play: (events) => {
+        if (shard !== 1) return;
+        events.change("a", "1", 0);
+        if (last !== null) events.send(last);
         events.finish();
-      } else if (shard === 1) events.finish();
-      else events.change("a", "1", 0);
-    },
-  }));
-  broker.memory.cacheShardCount = 3;
-  await using client = await connectTo(broker);
-  await using watched = await watch(client);
-  const failures = new Map<number, unknown>();
-  let changes = 0;
-  for (let n = 0; n < 3; n++) {
-    const item = await watched.next();
-    if (item?.type === "shardClosed") failures.set(item.shard, item.error);
-    else if (item?.type === "change") changes++;
+      },
+    }));
+    broker.memory.cacheShardCount = 3;
+    await using client = await connectTo(broker);
+    await using watched = await watch(client);
+    assertEquals(await items(watched, 1), ["a=1@0"]);
+    assert(await assertRejects(() => Array.fromAsync(watched)) instanceof errorClass);
+    assertEquals([client.metrics().subscribe.active, watched.resumeOffsets().get(1)], [0, 1n]);
   }
-  assertEquals(changes, 1);
-  assertEquals(client.metrics().subscribe.active, 1);
-  assertInstanceOf(failures.get(0), AuthError);
-  assertInstanceOf(failures.get(1), ClosedError);
 });
 
 test("an invalid frame counts as a lost stream, and the watch reopens", async () => {
@@ -259,7 +254,7 @@ test("an invalid frame counts as a lost stream, and the watch reopens", async ()
   assertEquals(starts(broker.asked), ["live", 1n, 1n, 1n]);
 });
 
-test("a watch whose resume times out yields `shardClosed` with a resume offset", async () => {
+test("a watch whose resume times out throws an error with a resume offset", async () => {
   await using broker = await watchBroker(inTurn({
     at: 5,
     play: (events) => events.change("a", "1", 6),
@@ -268,10 +263,8 @@ test("a watch whose resume times out yields `shardClosed` with a resume offset",
   await using watched = await watch(client);
   assertEquals(await items(watched, 1), ["a=1@6"]);
   broker.drop();
-  const closed = await watched.next();
-  assert(closed?.type === "shardClosed" && closed.error instanceof SubscriptionLostError);
-  assertEquals([closed.error.resumeFrom, closed.error.retryable], [7n, true]);
-  assertEquals(closed.error.operation, "cache.watch");
+  const error = await assertRejects(() => watched.next(), SubscriptionLostError);
+  assertEquals([error.resumeFrom, error.retryable, error.operation], [7n, true, "cache.watch"]);
   assertEquals([await watched.next(), starts(broker.asked.slice(0, 2))], [null, ["live", 7n]]);
 });
 

@@ -63,7 +63,6 @@ export function CachePage({ name }: { name: string }): JSX.Element {
       if (item.type === "change") page.apply(item);
       // After a resnapshot the watch may have missed deletions, so list the page's keys again.
       if (item.type === "resnapshot") setPlace({ prefix, starts: [...starts] });
-      if (item.type === "shardClosed") throw item.error;
     },
     [page],
   );

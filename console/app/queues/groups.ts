@@ -20,7 +20,9 @@ export interface GroupSummary {
 
 /** The groups of a stream, by name. */
 export async function groupsOf(view: NamespaceView, stream: string): Promise<GroupSummary[]> {
-  const groups = Map.groupBy(await view.stream(stream).groups(), ({ group }) => group);
+  // The console must also work in an outage, and reports shards without a leader by itself.
+  const listed = await view.stream(stream).groups({ onPartial() {} });
+  const groups = Map.groupBy(listed, ({ group }) => group);
   return [...groups].map(([group, shards]) => {
     const sum = (of: (shard: typeof shards[number]) => number | bigint) =>
       shards.reduce((total, shard) => total + Number(of(shard)), 0);

@@ -28,9 +28,8 @@ export class CacheLoad {
     const watching = (async () => {
       for await (const item of watch) {
         if (item.type === "change") changes.push(new TextDecoder().decode(item.value!));
-        if (item.type === "shardClosed") this.failed.push(`the watch ended: ${item.error}`);
       }
-    })();
+    })().catch((error) => this.failed.push(`the watch ended: ${error}`));
     let count = 0;
     for (; !this.isOver; count++) {
       try {

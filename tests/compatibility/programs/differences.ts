@@ -17,7 +17,11 @@ export interface Difference {
  * Names that today's client has removed. A test file of the release that uses one neither compiles
  * nor ends cleanly with today's client, so it runs only with the release's own.
  */
-export const REMOVED_NAMES: readonly string[] = ["subscribeSharded", "pipelineTouches"];
+export const REMOVED_NAMES: readonly string[] = [
+  "subscribeSharded",
+  "pipelineTouches",
+  "shardClosed",
+];
 
 /** The renames of `docs/upgrades.md` that the release's programs need: a pattern, and the name. */
 export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
@@ -84,5 +88,19 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "before deno_job_dependencies ... what is not built is refused before any effect",
     isInClient: true,
     why: "It feigns a broker before 0.7.0, which the client no longer supports.",
+  },
+  ...[
+    "a newer release's journal is reported as such, and hides no other queue",
+    "rejected outcomes of a batch count as successes, with one warning",
+    "sends nothing of a key after a part that fails",
+  ].map((test) => ({
+    test,
+    isInClient: true as const,
+    why: "It expects a call to succeed although a part of it has failed.",
+  })),
+  {
+    test: "pub and sub publish and read records",
+    isInClient: true,
+    why: "It expects a warning for a command that names no shard of several, which is now refused.",
   },
 ];

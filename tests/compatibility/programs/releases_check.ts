@@ -45,6 +45,9 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   for (const file of KEPT) await Deno.copyFile(ROOT + file, `${tree}/${file}`);
   await takeFastCheck(release, tree);
+  // These tests fill a stalled shard, and would wait for ever without their upgrade step.
+  const shedding = 'besideSlowReader({ FELIX_PUB_INGRESS_WAIT: "false" },';
+  await run(tree, `sed -i 's/besideSlowReader({},/${shedding}/' tests/conformance/slow_sub*.ts`);
   if (!hasOwnClient) {
     // The release's fixtures import the command from where it was then.
     await run(tree, `sed -i 's#/client/cli/#/cli/#' tests/support/*.ts`);

@@ -312,7 +312,7 @@ async function useAtOnce(cluster: SimulatedCluster): Promise<void> {
     client.queue("orders").add(1),
     client.stream("orders").publish("x", { headers: { trace: "7" } }),
   ]);
-  assertEquals((await client.stream("orders").read()).records.length, 2);
+  assertEquals((await client.stream("orders").read({ shard: 0 })).records.length, 2);
 }
 
 export const SCENARIOS: Scenarios = {

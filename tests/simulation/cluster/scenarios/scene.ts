@@ -72,7 +72,9 @@ export async function create(
   await cluster.settled();
   await using client = await cluster.connect();
   await poll(async () => {
-    await (kind === "stream" ? client.stream(name).read() : client.cache(name).get("key"));
+    await (kind === "stream"
+      ? client.stream(name).read({ shard: 0 })
+      : client.cache(name).get("key"));
     return true;
   }, { what: `a read of ${name}` });
   const brokers = [leader, ...replicas].map((id) => cluster.broker(id));

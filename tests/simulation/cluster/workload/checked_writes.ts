@@ -3,7 +3,7 @@
 // without a repeat; a refused append is not stored, and has had a rival.
 
 import type { FelixClient, PublishResult, StoredRecord, StreamHandle } from "@felix/client";
-import { OffsetMismatchError } from "@felix/client/errors";
+import { OffsetMismatchError, PublishManyError } from "@felix/client/errors";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
 import { CHECKED, type SimulatedCluster } from "../cluster.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
@@ -90,7 +90,13 @@ export class CheckedWrites {
       const id = `row${row}`;
       return { id, subject: `rows.${row % 3}`, payload: JSON.stringify({ id }) };
     });
-    const results = await stream.publishMany(records, ONCE);
+    const results: readonly PromiseSettledResult<PublishResult>[] = await stream.publishMany(
+      records,
+      ONCE,
+    ).catch((error) => {
+      if (error instanceof PublishManyError) return error.outcomes;
+      throw error;
+    });
     for (const [at, result] of results.entries()) {
       if (result.status === "fulfilled") this.#answered(records[at]!.id, result.value);
       else ignoreFailedCall(result.reason);

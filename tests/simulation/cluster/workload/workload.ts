@@ -364,10 +364,13 @@ export class Workload {
   async #watch({ client }: Caller): Promise<unknown> {
     const open = () => client.cache(CACHE).watch({ prefix: "", retained: true });
     const watch = await poll(open, { what: "a watch", everyMs: 1000, deadlineMs: Infinity });
-    for await (const item of watch) {
-      if (item.type === "change") this.#watched!.set(item.key, item.text());
-      if (item.type === "resnapshot") this.#watched!.clear();
-      if (item.type === "shardClosed") return item.error;
+    try {
+      for await (const item of watch) {
+        if (item.type === "change") this.#watched!.set(item.key, item.text());
+        if (item.type === "resnapshot") this.#watched!.clear();
+      }
+    } catch (error) {
+      return error;
     }
     return "without an error";
   }

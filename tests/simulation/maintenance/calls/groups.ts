@@ -66,9 +66,6 @@ const READS = rowsOn("fixed", (client, name) => client.stream(name), {
   "StreamHandle.groups": call(async (fixed) =>
     (await fixed.groups()).map(({ group, shard, lag }) => [group, shard, lag])
   ),
-  "StreamHandle.groups, with allShards": call(async (fixed) =>
-    (await fixed.groups({ allShards: true })).length
-  ),
   "GroupHandle.describe": call((fixed) => state(fixed.group("g"))),
   "GroupHandle.deadLetters": call(async (fixed) => (await fixed.group("g").deadLetters()).length),
   "GroupHandle.readDeadLetters": call((fixed) => count(fixed.group("g").readDeadLetters())),

@@ -41,8 +41,7 @@ const WRITES = rowsOn("log", stream, {
   ),
   "StreamHandle.publishBatch": call((log, key) => isStored(log.publishBatch(KEYS, { key }))),
   "StreamHandle.publishMany": call(async (log) => {
-    const outcomes = await log.publishMany(KEYS.map((key) => ({ payload: "x", key })));
-    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+    await log.publishMany(KEYS.map((key) => ({ payload: "x", key })));
   }),
   "StreamHandle.commit": call((log, key) => isStored(commit(log, key))),
   "StreamHandle.state": after(commit, async (log, key) => (await log.state(key, { key })).text()),
@@ -99,15 +98,16 @@ const TRIMS = rowsOn("trimmed", stream, {
 });
 
 const READS = rowsOn("fixed", stream, {
-  "StreamHandle.read": call(async (fixed) => texts((await fixed.read()).records)),
+  "StreamHandle.read": call(async (fixed) => texts((await fixed.read({ shard: 0 })).records)),
   "StreamHandle.read, with a logId": after(
-    (fixed) => fixed.read(),
-    async (fixed, _id, { logId }) => texts((await fixed.read({ from: 1n, logId })).records),
+    (fixed) => fixed.read({ shard: 0 }),
+    async (fixed, _id, { logId }) =>
+      texts((await fixed.read({ shard: 0, from: 1n, logId })).records),
   ),
   "StreamHandle.read, of the last records": call(async (fixed) =>
     texts((await fixed.read({ subjects: ["k.*"], last: 50 })).records).sort()
   ),
-  "StreamHandle.offsetAt": call((fixed) => fixed.offsetAt(new Date(0))),
+  "StreamHandle.offsetAt": call((fixed) => fixed.offsetAt(new Date(0), { shard: 0 })),
   "StreamHandle.ackDurability": call((fixed) => fixed.ackDurability()),
   "StreamHandle.routing": call(async (fixed) => (await fixed.routing()).shards),
   "StreamHandle.subscribe and Subscription.close": call(async (fixed) => {
