@@ -1,4 +1,5 @@
-// How a schedule's ticks treat runs on demand and a wrong clock, in simulated time (spec/jobs.md §3).
+// How ticks of a schedule treat runs on demand and a wrong clock, in simulated time
+// (spec/jobs.md §3).
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld } from "../testing/group_fixture.ts";
