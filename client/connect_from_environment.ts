@@ -2,7 +2,7 @@
 // environment, file. An unreadable or unknown setting is an error, never a silent default
 // (spec/client.md §17).
 
-import type { QuicTransport, RenewableTransport } from "@felix/transport";
+import type { QuicTransport, RenewableTransport } from "@felix/transport/browser";
 import { isLocal, parseAddresses } from "./internal/address.ts";
 import { connect } from "./client.ts";
 import type { FelixClient } from "./client_types.ts";

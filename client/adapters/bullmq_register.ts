@@ -7,7 +7,7 @@
 
 import { connect } from "../connect.ts";
 import { refuse } from "../internal/arguments.ts";
-import { builtin } from "../runtime/fetch.ts";
+import { builtin } from "../runtime/builtin.ts";
 import { environmentVariable } from "../runtime/runtime.ts";
 import { bullmqBackend, type BullmqOptions } from "./bullmq.ts";
 

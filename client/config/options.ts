@@ -1,6 +1,6 @@
 // Options of `connect`. `settings.ts` validates them and applies defaults.
 
-import type { Transport } from "@felix/transport";
+import type { Transport } from "@felix/transport/browser";
 import type { ClientHooks, FelixLogger } from "../hooks.ts";
 import type { ReconnectPolicy } from "../call/retry_policy.ts";
 import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";

@@ -1,7 +1,7 @@
 // Validates `ConnectOptions` and applies defaults. Files are read, and invalid options rejected,
 // before the first packet is sent.
 
-import type { CommonOptions } from "@felix/transport";
+import type { CommonOptions } from "@felix/transport/browser";
 import { parseAddresses } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { requireKey, requireName } from "../internal/bytes.ts";

@@ -2,7 +2,7 @@
 // either order. Unpaired entries are bounded in number and in time (spec/client.md §7.1).
 
 import { decodeMessage, FrameReader } from "@felix/wire";
-import type { ReceiveStream } from "@felix/transport";
+import type { ReceiveStream } from "@felix/transport/browser";
 import { ConnectionError, ProtocolError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { ConnectionProgress } from "./progress.ts";

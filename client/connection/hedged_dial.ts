@@ -2,7 +2,7 @@
 // seconds, so a parallel new attempt connects sooner. One connection wins; the other attempts are
 // cancelled.
 
-import type { Connection } from "@felix/transport";
+import type { Connection } from "@felix/transport/browser";
 import { isError } from "../internal/realm.ts";
 
 /** Delay before another attempt starts in parallel. */

@@ -2,8 +2,8 @@
 // (spec/client.md §13.4). A client holds a lease, which it uses like a connection of its own. Rule:
 // nothing that a client does to its lease or its streams affects another client.
 
-import { TransportError } from "@felix/transport";
-import type { ByteStream, CloseInfo, Connection, ReceiveStream } from "@felix/transport";
+import { TransportError } from "@felix/transport/browser";
+import type { ByteStream, CloseInfo, Connection, ReceiveStream } from "@felix/transport/browser";
 import { guarded } from "../call/call_guard.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { EventRouter } from "./event_router.ts";

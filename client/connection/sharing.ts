@@ -2,7 +2,7 @@
 // brokers, searches for new leaders, turns to subscribe, and timers (spec/client.md §13.4). Rule:
 // nothing here grants a permission; every request goes on a stream with its own client's token.
 
-import type { Connection } from "@felix/transport";
+import type { Connection } from "@felix/transport/browser";
 import { backgroundInterval, monotonicMs } from "../runtime/runtime.ts";
 import type { BrokerInfo, ShardOwner } from "../types.ts";
 import { SharedConnections, type SharedOptions } from "./shared_connections.ts";

@@ -2,8 +2,8 @@
 // if that fails or is slow (spec/client.md §1). The first connection wins; the other dial is
 // aborted.
 
-import { TransportError } from "@felix/transport";
-import type { Connection, ConnectOptions, Transport } from "@felix/transport";
+import { TransportError } from "@felix/transport/browser";
+import type { Connection, ConnectOptions, Transport } from "@felix/transport/browser";
 
 /** The part of a transport that a client uses. */
 export type Dialer = Pick<Transport, "connect">;

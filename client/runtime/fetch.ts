@@ -2,31 +2,13 @@
 // admin client does not load QUIC. Browser bundles use `browser_fetch.ts`.
 
 import { defaultRoots } from "@felix/transport/internal";
-import { UnsupportedError } from "../errors/classes.ts";
+import { builtin } from "./builtin.ts";
 import { decodeFile } from "./decode_file.ts";
 
 /** A `fetch` with connections of its own. */
 export interface TrustingFetch {
   readonly fetch: typeof fetch;
   close(): void;
-}
-
-interface Builtins {
-  "node:fs": typeof import("node:fs");
-  "node:https": typeof import("node:https");
-  "node:module": typeof import("node:module");
-  "node:path": typeof import("node:path");
-  "node:process": { readonly argv: readonly string[] };
-  "node:tls": typeof import("node:tls");
-}
-
-/** Loads a module of Node. @throws {UnsupportedError} `runtime_unsupported` in browsers */
-export function builtin<Name extends keyof Builtins>(name: Name, advice: string): Builtins[Name] {
-  const runtime = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
-  const module = runtime.process?.getBuiltinModule?.(name);
-  if (module !== undefined) return module as Builtins[Name];
-  const message = `${name} needs Deno, Node or Bun: ${advice}`;
-  throw new UnsupportedError({ message, operation: "admin", feature: name }, "runtime_unsupported");
 }
 
 /** Reads a text file. @throws {UnsupportedError} `runtime_unsupported` in browsers */

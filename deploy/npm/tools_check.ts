@@ -111,6 +111,13 @@ export async function checkTools(
     }
   });
 
+  await context.step("tsc compiles the client for a browser, without Node's types", async () => {
+    const programs = all.map(({ path }) => `${path}/page.ts`);
+    for (const project of all) await project.write("page.ts", importsOf(project.name, "import"));
+    const lib = ["--lib", "es2022,dom,esnext.disposable"];
+    await all[0]!.tool("tsc", "--module", "preserve", "--noEmit", "--strict", ...lib, ...programs);
+  });
+
   await step("esbuild bundles, away from node_modules", async (project) => {
     await using away = await temporaryFolder();
     await project.write("entry.js", importsOf(project.name, "import") + tour + PRINT);
