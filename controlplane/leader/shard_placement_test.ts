@@ -1,6 +1,7 @@
 // Placement passes over real state: shards are placed, move as brokers change, and converge
 // (spec/controlplane.md §9).
 
+import { STANDARD_FEATURES } from "@felix/service/internal";
 import { assertEquals } from "@std/assert";
 import type { Stream } from "../model/records.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
@@ -169,4 +170,22 @@ Deno.test("replication is enabled by default only if all brokers support it", as
   assertEquals(replicaSet(), [["cache", 1], ["stream", 1]]);
   assertEquals(counters.steps, { place: 2, restore: 1 });
   assertEquals(lacking(), [2, 2, 0], "the cache's copy is being made, the stream's has no broker");
+});
+
+Deno.test("a first stream gets its replicas, whenever in a pass it is created", async () => {
+  for (let writes = 1, isCreated = true; isCreated; writes++) {
+    const store = await fleet();
+    for (const node of ["n1", "n2", "n3"]) await register(store, node, STANDARD_FEATURES);
+    const write = store.write.bind(store);
+    let left = writes;
+    store.write = (async (command: Command) => {
+      const result = await write(command);
+      if (--left === 0) await create(store, streamOf("a", { replication_factor: 3 }));
+      return result;
+    }) as typeof store.write;
+    await passes(store).pass();
+    isCreated = left <= 0;
+    const followers = [...store.state.assignments.values()].map(({ replicas }) => replicas.length);
+    assertEquals(followers, isCreated ? [2] : [], `created after write ${writes}`);
+  }
 });
