@@ -49,7 +49,7 @@ step releases full main npm,python,nats-server,redis-server,bundles deno task te
 step recipes full main npm deno task test recipes
 step medusa full main npm,postgres,redis-server deno task test medusa
 step release full main npm "${publishing_deno[@]}" task release --dry-run
-step staged full main npm deno task test staged
+step staged full main npm "${publishing_deno[@]}" task test staged
 step workflows full main actionlint actionlint
 step latest-tools nightly main npm env TEST_LATEST=1 deno task test installed --filter "the newest"
 step latest-recipes nightly main npm env TEST_LATEST=1 deno task test recipes
