@@ -25,7 +25,9 @@ export class BrowserConnection implements Connection {
   readonly closed: Promise<CloseInfo>;
   readonly #socket: WebSocket;
   readonly #session: QmuxSession;
-  readonly #sender = new RecordReader((record) => this.#socket.send(record));
+  readonly #sender = new RecordReader((record) =>
+    this.#socket.send(record as Uint8Array<ArrayBuffer>)
+  );
   #ticker: ReturnType<typeof setInterval> | undefined;
   #drainPoll: ReturnType<typeof setTimeout> | undefined;
   #isScheduled = false;

@@ -108,7 +108,10 @@ export const HTTP_ROWS: readonly Row[] = [
   }),
   ...routesOn("fixed", {
     // Positions are opaque, and name the leader's generation.
-    readRecords: call(async (send) => JSON.parse((await send("readRecords")).text).records),
+    readRecords: call(async (send) => {
+      const { text } = await send("readRecords", { query: { shard: "0" } });
+      return JSON.parse(text).records;
+    }),
     followRecords: call(async (send) => {
       const { text } = await send("followRecords", { query: { from: "earliest", shard: "0" } });
       return text.slice(text.indexOf("data:"));
