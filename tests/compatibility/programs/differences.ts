@@ -65,7 +65,6 @@ export const DIFFERENCES: readonly Difference[] = [
   })),
   {
     test: "the README's tour and the guides work as printed ... views",
-    isInClient: true,
     why: "The guide calls `subscribeSharded`, which `subscribe` has replaced.",
   },
   {

@@ -22,8 +22,9 @@ const TAKEN = [
   ...["tests/conformance", "tests/support", "tests/vectors", "tests/simulation/cluster/programs"],
   ...[HANDLERS, "tests/interop", "examples", "docs", "README.md", "client/README.md"],
 ];
-/** These start today's servers, so they are not taken from the release. */
+/** These start today's servers or fit today's runtime, so they are not taken from the release. */
 const KEPT = [
+  "tests/support/assert.ts",
   ...["server_process", "memory_broker", "embedded"].map((name) => `tests/support/${name}.ts`),
   "tests/conformance/skipped_offsets_io_test.ts",
 ];
@@ -48,10 +49,10 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   // These tests fill a stalled shard, and would wait for ever without their upgrade step.
   const shedding = 'besideSlowReader({ FELIX_PUB_INGRESS_WAIT: "false" },';
   await run(tree, `sed -i 's/besideSlowReader({},/${shedding}/' tests/conformance/slow_sub*.ts`);
+  await applyRenames(tree);
   if (!hasOwnClient) {
     // The release's fixtures import the command from where it was then.
     await run(tree, `sed -i 's#/client/cli/#/cli/#' tests/support/*.ts`);
-    await applyRenames(tree);
     return await dropTestsOfRemovedNames(tree);
   }
   await turnOffSanitizers(tree);

@@ -3,7 +3,7 @@
 // without a repeat; a refused append is not stored, and has had a rival.
 
 import type { FelixClient, PublishResult, StoredRecord, StreamHandle } from "@felix/client";
-import { OffsetMismatchError, PublishManyError } from "@felix/client/errors";
+import { OffsetMismatchError, type PublishManyError } from "@felix/client/errors";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
 import { CHECKED, type SimulatedCluster } from "../cluster.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
@@ -93,8 +93,9 @@ export class CheckedWrites {
     const results: readonly PromiseSettledResult<PublishResult>[] = await stream.publishMany(
       records,
       ONCE,
-    ).catch((error) => {
-      if (error instanceof PublishManyError) return error.outcomes;
+    ).catch((error: Error) => {
+      // By shape, because this module also loads with the last release's client.
+      if ("outcomes" in error) return (error as PublishManyError).outcomes;
       throw error;
     });
     for (const [at, result] of results.entries()) {
