@@ -165,7 +165,7 @@ function typedSubscription<Data>(
       next: (options) => events.next(options).then((event) => event && decode(event)),
       readBatch: async (max, options) =>
         await Promise.all((await events.readBatch(max, options)).map(decode)),
-      // A pipe would read ahead, and `checkpoint()` would then pass an event that nobody has read.
+      // A pipe would read ahead, so `checkpoint()` would skip events that are still unread.
       readable: () =>
         new ReadableStream({
           async pull(controller) {
