@@ -1,7 +1,6 @@
 // One page of a cache's keys: the first keys of every shard, merged. Keys are spread by hash, so
 // each shard is asked for little more than its share of the page.
 
-import { inParts } from "../call/timed_out.ts";
 import { requireText } from "../internal/bytes.ts";
 import { checkNumber } from "../internal/arguments.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -41,30 +40,22 @@ export async function listKeys(
     ...options.after !== undefined && { after: requireText(options.after, "after", operation) },
     limit: checkNumber(options.limit, "limit", 1000, range, operation),
   };
-  const { clock } = context.core;
-  const startedMs = clock.now();
-  return await inParts(() =>
-    mergePages(shardCount, wanted.limit, async (shard, limit, isRepeat) => {
-      const { timeoutMs } = options;
-      const call = isRepeat && timeoutMs !== undefined
-        ? { ...options, timeoutMs: Math.max(1, Math.ceil(startedMs + timeoutMs - clock.now())) }
-        : options;
-      const { answer } = await askShard(context, route, shard, {
-        operation,
-        feature: "unsupported",
-        answers: ["deno.cache_key_page"],
-        effect: "read",
-        message: ({ stream: cache, ...fields }) => ({
-          type: "deno.cache_keys",
-          cache,
-          ...fields,
-          ...wanted,
-          limit,
-        }),
-      }, call);
-      return answer;
-    })
-  );
+  return await mergePages(shardCount, wanted.limit, async (shard, limit) => {
+    const { answer } = await askShard(context, route, shard, {
+      operation,
+      feature: "unsupported",
+      answers: ["deno.cache_key_page"],
+      effect: "read",
+      message: ({ stream: cache, ...fields }) => ({
+        type: "deno.cache_keys",
+        cache,
+        ...fields,
+        ...wanted,
+        limit,
+      }),
+    }, options);
+    return answer;
+  });
 }
 
 interface ShardPage {
@@ -76,19 +67,19 @@ interface ShardPage {
 export async function mergePages(
   shardCount: number,
   limit: number,
-  ask: (shard: number, limit: number, isRepeat: boolean) => Promise<ShardPage>,
+  ask: (shard: number, limit: number) => Promise<ShardPage>,
 ): Promise<KeyPage> {
   const mean = limit / shardCount;
   // Four standard deviations, and a margin for small means, make a repeat rare.
   const share = Math.min(limit, Math.ceil(mean + 4 * Math.sqrt(mean)) + 4);
   const shares = await Promise.all(
-    Array.from({ length: shardCount }, (_, shard) => ask(shard, share, false)),
+    Array.from({ length: shardCount }, (_, shard) => ask(shard, share)),
   );
   const last = shares.flatMap(({ keys }) => keys).sort()[limit - 1];
   const isShort = ({ keys, more }: ShardPage): boolean =>
     more && keys.length === share && (last === undefined || keys.at(-1)! < last);
   const pages = await Promise.all(
-    shares.map((page, shard) => isShort(page) ? ask(shard, limit, true) : page),
+    shares.map((page, shard) => isShort(page) ? ask(shard, limit) : page),
   );
   // If a shard returned a partial page, cut the merged list at that shard's last key, because later
   // keys could be missing.

@@ -9,7 +9,7 @@ import { isError } from "../internal/realm.ts";
 import type { StartTimeout } from "../internal/shared_timer.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
-import { watchCall } from "./call_guard.ts";
+import { startOf, watchCall } from "./call_guard.ts";
 import { type Effect, isRefusal, type RetryState } from "./retry_policy.ts";
 import { type StatusSource, timedOut, withMessage } from "./timed_out.ts";
 
@@ -71,8 +71,8 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   ) {
     this.work = work;
     this.#client = client;
-    this.startedMs = nowMs;
-    this.#deadlineMs = nowMs + (options.timeoutMs ?? defaultTimeoutMs);
+    this.startedMs = startOf(options, nowMs);
+    this.#deadlineMs = this.startedMs + (options.timeoutMs ?? defaultTimeoutMs);
     this.#settled = settled;
     this.promise = new Promise((resolve, reject) => {
       this.#resolve = resolve;

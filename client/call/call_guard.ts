@@ -19,6 +19,45 @@ export function checkTimeout(timeoutMs: number | undefined, operation: string): 
   });
 }
 
+/** The key of the hidden option that says when a call with a `timeoutMs` began. */
+const STARTED_MS = Symbol("startedMs");
+
+type Timed = CallOptions & { readonly [STARTED_MS]?: number };
+
+/**
+ * Options whose `timeoutMs` counts from now, for every wait and request that gets them or a copy of
+ * them. Options that have a deadline keep it. @throws {InvalidArgumentError}
+ */
+export function withDeadline<Options extends CallOptions>(
+  options: Options,
+  operation: string,
+): Options {
+  if (options.timeoutMs === undefined || STARTED_MS in options) return options;
+  checkTimeout(options.timeoutMs, operation);
+  return { ...options, [STARTED_MS]: monotonicMs() };
+}
+
+/** Only the signal and the deadline of `options`. */
+export function callOf({ signal, timeoutMs, [STARTED_MS]: startedMs }: Timed): CallOptions {
+  return {
+    ...signal && { signal },
+    ...timeoutMs !== undefined && { timeoutMs },
+    ...startedMs !== undefined && { [STARTED_MS]: startedMs },
+  };
+}
+
+/** When the call with these options began, on the monotonic clock; `nowMs` without a deadline. */
+export function startOf(options: Timed, nowMs: number): number {
+  return options[STARTED_MS] ?? nowMs;
+}
+
+/** What is left of `timeoutMs`; `Infinity` without one. */
+export function timeLeftMs(options: Timed): number {
+  const { timeoutMs = Infinity, [STARTED_MS]: startedMs } = options;
+  if (startedMs === undefined) return timeoutMs;
+  return Math.max(0, Math.ceil(startedMs + timeoutMs - monotonicMs()));
+}
+
 /**
  * Lightweight guard for hot paths: watches a call's signal and explicit timeout, and returns a
  * cleanup function. Returns `null`, allocating nothing, if the call has neither.
@@ -33,7 +72,7 @@ export function watchCall(
   if (signal === undefined && timeoutMs === undefined) return null;
   const onAbort = (): void => cancel(signal?.reason);
   signal?.addEventListener("abort", onAbort, { once: true });
-  const stopTimer = timeoutMs === undefined ? undefined : start(expire, timeoutMs);
+  const stopTimer = timeoutMs === undefined ? undefined : start(expire, timeLeftMs(options));
   return () => {
     signal?.removeEventListener("abort", onAbort);
     stopTimer?.();
@@ -43,7 +82,7 @@ export function watchCall(
 /** The timeout and abort signal of one call; `dispose` it when the call ends. */
 export class CallGuard {
   /** When the call began, on the monotonic clock. */
-  readonly startedMs: number = monotonicMs();
+  readonly startedMs: number;
   /** Whether the call changes nothing, which makes its timeout retryable. */
   isRead = false;
   /** If set, the timeout counts from when this transfer last received a part of a frame. */
@@ -69,6 +108,7 @@ export class CallGuard {
   ) {
     checkTimeout(options.timeoutMs, operation);
     options.signal?.throwIfAborted();
+    this.startedMs = startOf(options, monotonicMs());
     this.client = client;
     this.#operation = operation;
     this.#timeoutMs = options.timeoutMs ?? defaultTimeoutMs;
@@ -79,7 +119,8 @@ export class CallGuard {
     this.#cancelled.catch(() => undefined);
     this.#signal?.addEventListener("abort", this.#onAbort, { once: true });
     if (this.#timeoutMs !== Infinity) {
-      this.#stopTimer = startTimeout(() => this.#onTimeout(), this.#timeoutMs);
+      const leftMs = Math.min(this.#timeoutMs, timeLeftMs(options));
+      this.#stopTimer = startTimeout(() => this.#onTimeout(), leftMs);
     }
   }
 

@@ -140,13 +140,6 @@ export class Creator {
     return creation;
   }
 
-  /** Resolves once pending creations have ended and their waiting calls resumed; `null` if none. */
-  settled(): Promise<unknown> | null {
-    if (this.#running.size === 0) return null;
-    return Promise.allSettled(this.#running.keys())
-      .then(() => new Promise((resolve) => setTimeout(resolve)));
-  }
-
   /** Fails the pending attempts to create a missing stream or cache. */
   close(): void {
     for (const guard of this.#running.values()) guard.cancel(clientClosed(operation));

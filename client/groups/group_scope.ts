@@ -16,8 +16,8 @@ export interface GroupScope {
   readonly group: string;
   /** Routing of the group's stream. */
   readonly route: Route;
-  /** With the `create` option: the step that creates the queue's stream and configures it. */
-  readonly creation?: Creation;
+  /** With the `create` option: the step that creates the stream, and configures a queue. */
+  readonly creation?: Creation | undefined;
 }
 
 export function groupFields({ tenant, group, route }: GroupScope, shard: number): GroupFields {

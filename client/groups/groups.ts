@@ -46,13 +46,7 @@ export class Groups {
 
   /** Like `checkOpen`, for a request that may belong to a pending write. @throws {ClosedError} */
   checkMayAsk(operation: string): void {
-    if (this.context.core.writes.isEmpty) this.checkOpen(operation);
-  }
-
-  /** Runs a write that a closing client waits for. @throws {ClosedError} */
-  write<Result>(operation: string, run: () => Promise<Result>): Promise<Result> {
-    this.checkOpen(operation);
-    return this.context.core.writes.run(run);
+    if (!this.context.core.accepted.isWriting) this.checkOpen(operation);
   }
 
   /** Registers a worker, to be stopped when the client closes. */

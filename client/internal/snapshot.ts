@@ -1,15 +1,21 @@
-// Copies the arguments of a call that has to wait, because their owner may change them meanwhile.
+// Copies the arguments of a call, because their owner may change them while the call waits.
 
-import { isBytes, isDate, isPlain } from "./realm.ts";
+import { isArrayBuffer, isBytes, isDate, isMap, isPlain, isSet } from "./realm.ts";
 
-/** A deep copy of plain objects, arrays, bytes and dates. Other objects are shared. */
+const isReference = (value: unknown): value is object =>
+  typeof value === "object" && value !== null;
+
+/**
+ * A deep copy of plain objects and arrays, with their bytes, dates, maps, sets and `Headers`. Other
+ * objects, such as signals, are shared; users' own values are encoded before a call waits.
+ */
 export function snapshot<Value>(value: Value): Value {
+  if (!isReference(value)) return value;
+  if (value.constructor === Object && isFlat(value)) return { ...value };
   const copies = new Map<object, Record<string, unknown>>();
   const copyOf = (each: unknown): unknown => {
-    if (typeof each !== "object" || each === null) return each;
-    if (isBytes(each)) return Uint8Array.prototype.slice.call(each);
-    if (isDate(each)) return new Date(each);
-    if (!Array.isArray(each) && !isPlain(each)) return each;
+    if (!isReference(each)) return each;
+    if (!Array.isArray(each) && !isPlain(each)) return copyOfBuiltIn(each);
     if (!copies.has(each)) {
       copies.set(each, Array.isArray(each) ? each.slice() as never : { ...each });
     }
@@ -21,4 +27,22 @@ export function snapshot<Value>(value: Value): Value {
     for (const name of Object.keys(copy)) copy[name] = copyOf(copy[name]);
   }
   return result;
+}
+
+function isFlat(value: object): boolean {
+  for (const name in value) {
+    if (name !== "signal" && isReference(value[name as keyof object])) return false;
+  }
+  return true;
+}
+
+function copyOfBuiltIn(value: object): object {
+  if (isBytes(value)) return new Uint8Array(value);
+  if (isArrayBuffer(value)) return value.slice(0);
+  if (isDate(value)) return new Date(value);
+  if (isMap(value)) return new Map(value);
+  if (isSet(value)) return new Set(value);
+  return Reflect.get(value, Symbol.toStringTag) === "Headers"
+    ? new Headers(value as Headers)
+    : value;
 }

@@ -6,7 +6,8 @@ import { InvalidArgumentError, ShardUnavailableError } from "../errors/classes.t
 import { routingKey } from "../internal/bytes.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
-import { refreshRouting } from "../routing/stream_routing.ts";
+import { askRouting, refreshRouting } from "../routing/stream_routing.ts";
+import type { PublishRequest } from "./publish_call.ts";
 import { type KeyedRecord, selectorOf } from "./record_blocks.ts";
 
 interface Context {
@@ -22,11 +23,17 @@ export interface RoutedBatch {
   readonly operation: string;
 }
 
-/** Whether the records select different shards; false while the shard count is unknown. */
-export function spansShards(route: Route, { records, subject, operation }: RoutedBatch): boolean {
-  if ((route.shardCount ?? 1) === 1) return false;
+function selectorsOf({ records, subject }: RoutedBatch): Set<ReturnType<typeof selectorOf>> {
   const selectors = new Set(records.map((record) => selectorOf(record) ?? subject));
   selectors.delete(undefined);
+  return selectors;
+}
+
+/** Whether the records select different shards; false while the shard count is unknown. */
+export function spansShards(route: Route, batch: RoutedBatch): boolean {
+  if ((route.shardCount ?? 1) === 1) return false;
+  const { operation } = batch;
+  const selectors = selectorsOf(batch);
   if (selectors.size <= 1) return false;
   const shards = Array.from(selectors, (each) => route.shardOf(routingKey(each, operation)));
   return shards.some((shard) => shard !== shards[0]);
@@ -57,16 +64,20 @@ export function publishTogether<Result>(
   context: Context,
   route: Route,
   batch: RoutedBatch,
-  send: (staysTogether: () => boolean) => Promise<Result>,
+  send: (together: Pick<PublishRequest, "staysTogether" | "lookUp">) => Promise<Result>,
 ): Promise<Result> {
   checkBatchShard(context, route, batch);
   const checkedCount = route.shardCount;
   // The caller may reuse its array as soon as the call has returned.
   const own = { ...batch, records: [...batch.records] };
   let isSplit = false;
-  const sent = send(() => {
-    isSplit = route.shardCount !== checkedCount && spansShards(route, own);
-    return !isSplit;
+  const sent = send({
+    lookUp: () =>
+      route.shardCount === null && selectorsOf(own).size > 1 ? askRouting(context, route) : null,
+    staysTogether: () => {
+      isSplit = route.shardCount !== checkedCount && spansShards(route, own);
+      return !isSplit;
+    },
   });
   // If a known count changes, the publisher's own error says so.
   if (checkedCount !== null) return sent;

@@ -49,7 +49,7 @@ export type PublishCall = Call<PublishWork, FrameResult>;
 /** A frame's parameters other than its payloads. */
 export type PublishRequest =
   & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
-  & Partial<Pick<PublishWork, "staysTogether" | "checks" | "isDeduplicated">>;
+  & Partial<Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated">>;
 
 /** The contents of one publish frame. */
 export class PublishWork implements CallWork, BudgetWaiter {
@@ -59,6 +59,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
   blocks: RecordBlocks | null;
   /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
+  /** Fetches the shard count if `staysTogether` cannot be judged without it. */
+  readonly lookUp: (() => Promise<unknown> | null) | undefined;
   readonly checks: FrameChecks | undefined;
   /** Whether its ids stay taken for longer than the call may be sent again. */
   readonly isDeduplicated: boolean;
@@ -86,20 +88,21 @@ export class PublishWork implements CallWork, BudgetWaiter {
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],
-    { operation, key, shard, blocks, ack, staysTogether, checks, isDeduplicated }: PublishRequest,
+    request: PublishRequest,
     { delivery, retrySafe = true }: PublishOptions,
     admitted: (work: PublishWork) => void,
   ) {
-    this.operation = operation;
-    this.key = key;
-    this.shard = shard;
-    this.blocks = blocks;
-    this.ack = ack;
-    this.staysTogether = staysTogether;
-    this.checks = checks;
-    this.isDeduplicated = isDeduplicated ?? false;
+    this.operation = request.operation;
+    this.key = request.key;
+    this.shard = request.shard;
+    this.blocks = request.blocks;
+    this.ack = request.ack;
+    this.staysTogether = request.staysTogether;
+    this.lookUp = request.lookUp;
+    this.checks = request.checks;
+    this.isDeduplicated = request.isDeduplicated ?? false;
     this.frameBytes = framePayloadBytes(this);
-    const isResent = delivery === undefined ? isDeduplicated : delivery === "atLeastOnce";
+    const isResent = delivery === undefined ? this.isDeduplicated : delivery === "atLeastOnce";
     this.effect = isResent ? "repeatable" : "once";
     this.retrySafe = retrySafe;
     this.#admitted = admitted;

@@ -19,19 +19,29 @@ export interface CheckedCall {
   readonly ids: readonly unknown[];
 }
 
+/** How long the option `id` deduplicates by default. */
+const DEDUPE_MS = 300_000;
+
+/** How long the call's ids stay taken; `undefined` if it has none. */
+export function dedupeMsOf({ id, dedupeMs }: PublishOptions): number | undefined {
+  return dedupeMs ?? (id === undefined ? undefined : DEDUPE_MS);
+}
+
 /** The checks that `options` ask for. @throws {InvalidArgumentError} */
 export function checksOf(
   call: CheckedCall,
   options: PublishOptions,
 ): FrameChecks {
-  const { dedupeMs, ifUnchanged, shard } = options;
+  const { ifUnchanged, shard } = options;
+  const dedupeMs = dedupeMsOf(options);
   const conflicts = {
     spread: options.spread,
     expectedOffset: options.expectedOffset !== undefined,
     delayMs: !((options.delayMs ?? 0) <= 0),
     'ack "none"': call.ack === "none",
   };
-  const asked = dedupeMs === undefined ? "ifUnchanged" : "dedupeMs";
+  const ids = options.dedupeMs === undefined ? "id" : "dedupeMs";
+  const asked = dedupeMs === undefined ? "ifUnchanged" : ids;
   for (const [name, isGiven] of Object.entries(conflicts)) {
     if (isGiven) refuse(`${asked} cannot be combined with ${name}`, call);
   }
@@ -59,7 +69,7 @@ function onceOf(call: CheckedCall, dedupeMs: number): PublishIds {
     if (typeof id === "string" && id.isWellFormed()) return id;
     if (typeof id === "bigint" || Number.isSafeInteger(id)) return String(id);
     const place = operation === "publishMany" ? "an id in each record" : "the option id";
-    return refuse(`dedupeMs needs ${place}: a string or a whole number`, call);
+    return refuse(`deduplication needs ${place}: a string or a whole number`, call);
   });
   const once = { ids, dedupe_ms: BigInt(Math.ceil(dedupeMs)) };
   const message = idsProblem(once, records.length);

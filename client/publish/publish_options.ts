@@ -37,16 +37,16 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
    */
   readonly delayMs?: number;
   /**
-   * With `dedupeMs`, names the record or the whole batch: a string of at most 128 characters, or a
-   * whole number. An id belongs to the shard and to the subject of the first record, so repeat the
-   * same `key` and `subject` with it. It never selects the shard.
+   * Names the record or the whole batch: a string of at most 128 characters, or a whole number.
+   * Another publish with this id stores nothing, and returns the first offset with `duplicate`;
+   * durable streams only. An id belongs to the shard and to the subject of the first record, so
+   * repeat the same `key` and `subject` with it. It never selects the shard. Excludes `spread`,
+   * `delayMs` and `expectedOffset`.
    */
   readonly id?: unknown;
   /**
-   * For this many milliseconds, another publish with the same `id` stores nothing, and returns the
-   * first offset with `duplicate`; durable streams only. If this is at least twice the call's
-   * timeout and `delivery` is not set, a publish whose response is lost is sent again. Excludes
-   * `spread`, `delayMs` and `expectedOffset`.
+   * For how many milliseconds `id` stays taken; default five minutes. If this is at least twice the
+   * call's timeout and `delivery` is not set, a publish whose response is lost is sent again.
    */
   readonly dedupeMs?: number | undefined;
   /**

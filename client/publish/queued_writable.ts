@@ -1,7 +1,7 @@
-// A web stream whose own queue counts among a client's buffers (spec/client.md §15). Rule: `flush`
+// A web stream whose own queue counts among a client's holders (spec/client.md §15). Rule: `flush`
 // and `close` of the client wait for every chunk that was written before them.
 
-import type { ClientCore } from "../connection/client_core.ts";
+import type { Holder } from "../call/accepted_calls.ts";
 import { Deque } from "../internal/deque.ts";
 import { captureContext, type InContext } from "../runtime/tracing.ts";
 
@@ -19,7 +19,7 @@ interface Queued {
 
 /** Passes each chunk to `sink`, in the trace context in which it was written. */
 export function queuedWritable<Chunk>(
-  buffers: ClientCore["buffers"],
+  holders: Set<Holder>,
   sink: Sink<Chunk>,
 ): WritableStream<Chunk> {
   const queue = new Deque<Queued>();
@@ -29,7 +29,7 @@ export function queuedWritable<Chunk>(
   const taken = (): Promise<void> => (newest.taken ??= Promise.withResolvers()).promise;
   const take = (): void => {
     queue.shift()?.taken?.resolve();
-    if (queue.size === 0) buffers.delete(taken);
+    if (queue.size === 0) holders.delete(taken);
   };
   const end = (): void => {
     hasEnded = true;
@@ -60,7 +60,7 @@ export function queuedWritable<Chunk>(
       if (hasEnded) return 1;
       newest = { inContext: captureContext() };
       queue.push(newest);
-      buffers.add(taken);
+      holders.add(taken);
       return 1;
     },
   });

@@ -1,32 +1,31 @@
 // Passes the calls of a typed stream or cache to its plain handle (spec/client.md §21). Rule: they
 // reach it in call order, however long a validation takes.
 
-import { guarded } from "../call/call_guard.ts";
+import type { Holder } from "../call/accepted_calls.ts";
+import { CallEntry } from "../call/call_entry.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { CallOptions } from "../types.ts";
-import type { ValidationTurns } from "../values/validation_turns.ts";
 import type { Values } from "../values/values.ts";
 
 export class TypedCalls<Data> {
   readonly values: Values<Data>;
-  readonly buffers: ClientCore["buffers"];
-  readonly #turns: ValidationTurns;
-  readonly #requestTimeoutMs: number;
+  readonly holders: Set<Holder>;
+  /** It has no creation, because the plain handle waits for that. */
+  readonly #entry: CallEntry;
 
-  constructor(values: Values<Data>, turns: ValidationTurns, core: ClientCore) {
+  constructor(values: Values<Data>, core: ClientCore) {
     this.values = values;
-    this.#turns = turns;
-    this.buffers = core.buffers;
-    this.#requestTimeoutMs = core.settings.requestTimeoutMs;
+    this.holders = core.accepted.holders;
+    this.#entry = new CallEntry(core, values.route);
   }
 
   /** Encodes and validates `all`, and passes their bytes to `send` in the call's turn. */
-  async write<Result>(
+  async write<Options extends CallOptions, Result>(
     operation: string,
     all: readonly unknown[],
-    options: CallOptions | undefined,
-    send: (payloads: Uint8Array[]) => Result | Promise<Result>,
-    key: string | null = null,
+    options: Options | undefined,
+    send: (options: Options, payloads: Uint8Array[]) => Promise<Result>,
+    key?: string,
   ): Promise<Result> {
     const payloads = all.map((value) => this.values.encode(value, operation));
     const checks = payloads.flatMap((payload, at) => {
@@ -35,29 +34,19 @@ export class TypedCalls<Data> {
       check?.catch(() => {});
       return check ?? [];
     });
-    const checked = checks.length === 0 ? null : Promise.all(checks);
-    checked?.catch(() => {});
-    return await this.inTurn(operation, options, () => send(payloads), key, checked);
+    const checked = checks.length === 0 ? payloads : Promise.all(checks).then(() => payloads);
+    const keys = key === undefined ? null : [key];
+    return await this.#entry.inTurn(operation, options, { keys, checked }, send);
   }
 
-  /** Runs `call` after `checked`, and after the earlier calls on `key` have begun. */
-  async inTurn<Result>(
+  /** Runs `call` after the earlier calls on `key` have begun; without a key, after all. */
+  inTurn<Options extends CallOptions, Result>(
     operation: string,
-    options: CallOptions | undefined,
-    call: () => Result | Promise<Result>,
-    key: string | null = null,
-    checked: Promise<unknown> | null = null,
+    options: Options | undefined,
+    call: (options: Options) => Promise<Result>,
+    key?: string,
   ): Promise<Result> {
-    const { route } = this.values;
-    const keys = key === null ? null : [key];
-    const earlier = this.#turns.before(route, keys);
-    if (earlier === null && checked === null) return await call();
-    const ready = guarded(
-      operation,
-      options ?? {},
-      this.#requestTimeoutMs,
-      (guard) => guard.wait(Promise.all([earlier, checked])),
-    );
-    return await this.#turns.run(route, keys, ready, call);
+    const keys = key === undefined ? null : [key];
+    return this.#entry.inTurn(operation, options, { keys, checked: null }, call);
   }
 }

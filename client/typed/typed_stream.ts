@@ -15,6 +15,7 @@ import type { StreamHandle } from "../stream/stream_handle.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
 import type { CallOptions } from "../types.ts";
 import type * as types from "./stream_types.ts";
+import { snapshot } from "../internal/snapshot.ts";
 import { mapped } from "../internal/iterators.ts";
 import { overlay } from "./overlay.ts";
 import type { TypedCalls } from "./typed_calls.ts";
@@ -50,7 +51,8 @@ async function writeBatch<Options extends CallOptions>(
 ): Promise<PublishResult> {
   const { length } = listOf(all, operation);
   if (options?.subjects === undefined) {
-    const send = (payloads: Uint8Array[]) => plain.publishBatch(payloads, options);
+    const send = (options: Options, payloads: Uint8Array[]) =>
+      plain.publishBatch(payloads, options);
     return await calls.write(operation, all, options, send);
   }
   const { subjects: given, ...rest } = options;
@@ -58,9 +60,9 @@ async function writeBatch<Options extends CallOptions>(
   const isOneEach = subjects.length === length &&
     subjects.every((subject) => typeof subject === "string");
   refuse(isOneEach ? null : "subjects must be an array with one subject for each value", operation);
-  return await calls.write(operation, all, options, (payloads) => {
+  return await calls.write(operation, all, rest as Options, (options, payloads) => {
     const records = payloads.map((payload, at) => ({ payload, subject: subjects[at] }));
-    return plain.publishBatch(records, rest as Options);
+    return plain.publishBatch(records, options);
   });
 }
 
@@ -74,7 +76,12 @@ export function typedStream<Data>(
     stream,
     {
       publish: (data, options) =>
-        calls.write("publish", [data], options, ([payload]) => stream.publish(payload!, options)),
+        calls.write(
+          "publish",
+          [data],
+          options,
+          (options, [payload]) => stream.publish(payload!, options),
+        ),
       publishBatch: (all, options) => writeBatch(calls, "publishBatch", all, options, stream),
       async publishMany(records, options) {
         const operation = "publishMany";
@@ -83,15 +90,25 @@ export function typedStream<Data>(
           areWrapped ? null : "each record must be { data }, with any key or subject",
           operation,
         );
-        const send = (payloads: Uint8Array[]) =>
-          stream.publishMany(
-            records.map(({ data: _, ...fields }, at) => ({ ...fields, payload: payloads[at]! })),
-            options,
-          );
-        return await calls.write(operation, records.map(({ data }) => data), options, send);
+        const fields = records.map(({ data: _, ...fields }) => snapshot(fields));
+        return await calls.write(
+          operation,
+          records.map(({ data }) => data),
+          options,
+          (options, payloads) =>
+            stream.publishMany(
+              fields.map((own, at) => ({ ...own, payload: payloads[at]! })),
+              options,
+            ),
+        );
       },
       commit: (event, options) =>
-        calls.write("commit", [event], options, ([payload]) => stream.commit(payload!, options)),
+        calls.write(
+          "commit",
+          [event],
+          options,
+          (options, [payload]) => stream.commit(payload!, options),
+        ),
       async read(options) {
         const page = await stream.read(options);
         return { ...page, records: await Promise.all(page.records.map(decode)) };
@@ -100,9 +117,9 @@ export function typedStream<Data>(
       batcher: (options) => typedBatcher(stream.batcher(options), calls),
       writable(options) {
         const writer = stream.writable(options).getWriter();
-        return queuedWritable(calls.buffers, {
+        return queuedWritable(calls.holders, {
           write: (data) =>
-            calls.write("writable", [data], {}, ([payload]) => writer.write(payload!)),
+            calls.write("writable", [data], {}, (_, [payload]) => writer.write(payload!)),
           close: () => writer.close(),
           abort: (reason) => writer.abort(reason),
         });
@@ -127,14 +144,18 @@ function typedProducer(
           operation,
           [data],
           options,
-          ([payload]) => producer.publish(payload!, options),
+          (options, [payload]) => producer.publish(payload!, options),
         ),
       publishBatch: (all, options) => writeBatch(calls, operation, all, options, producer),
       async publishBatches(batches, options) {
         const sizes = listOf(batches, operation).map((batch) => listOf(batch, operation).length);
-        const send = (payloads: Uint8Array[]) =>
-          producer.publishBatches(sizes.map((size) => payloads.splice(0, size)), options);
-        return await calls.write(operation, batches.flat(), options, send);
+        return await calls.write(
+          operation,
+          batches.flat(),
+          options,
+          (options, payloads) =>
+            producer.publishBatches(sizes.map((size) => payloads.splice(0, size)), options),
+        );
       },
       close,
       [Symbol.asyncDispose]: close,
@@ -147,7 +168,7 @@ function typedBatcher(batcher: Batcher, calls: TypedCalls<unknown>): types.Typed
     batcher,
     {
       add: (data, key) =>
-        calls.write("batcher.add", [data], {}, ([payload]) => batcher.add(payload!, key)),
+        calls.write("batcher.add", [data], {}, (_, [payload]) => batcher.add(payload!, key)),
       flush: () => calls.inTurn("batcher.flush", {}, () => batcher.flush()),
       [Symbol.asyncDispose]: () =>
         calls.inTurn("batcher.flush", {}, async () => await batcher[Symbol.asyncDispose]()),

@@ -12,11 +12,6 @@ type LastCalls = Map<string | symbol | null, Promise<unknown>>;
 export class ValidationTurns {
   readonly #last = new Map<Route, LastCalls>();
 
-  /** Whether any call on `route` waits. */
-  has(route: Route): boolean {
-    return this.#last.has(route);
-  }
-
   /** What a call must wait for; `null` if it may begin. */
   before(route: Route, keys: TurnKeys): Promise<unknown> | null {
     const last = this.#last.get(route);
@@ -26,34 +21,23 @@ export class ValidationTurns {
     return earlier.length === 0 ? null : Promise.all(earlier);
   }
 
-  /**
-   * Runs `call` once `ready` has resolved. Later calls on `keys` wait until it has begun, or until
-   * `lapse` has resolved.
-   */
-  async run<Result>(
+  /** Runs `call` once `ready` has resolved. Later calls on `keys` wait until it has begun. */
+  async run<Value, Result>(
     route: Route,
     keys: TurnKeys,
-    ready: Promise<unknown>,
-    call: () => Result | Promise<Result>,
-    lapse?: Promise<void>,
+    ready: Promise<Value>,
+    call: (value: Value) => Promise<Result>,
   ): Promise<Result> {
-    const begun = ready.then(() => ({ result: call() }));
+    const begun = ready.then((value) => ({ result: call(value) }));
     const last: LastCalls = this.#last.get(route) ?? new Map();
     const names = keys?.length === 0 ? [Symbol()] : keys ?? [null];
-    const ended = lapse === undefined ? begun : Promise.race([begun, lapse]);
     // A call that fails early must not let later calls overtake the ones before it.
-    const own: Promise<void> = Promise.allSettled([this.before(route, keys), ended]).then(() => {
+    const own: Promise<void> = Promise.allSettled([this.before(route, keys), begun]).then(() => {
       for (const name of names) if (last.get(name) === own) last.delete(name);
       if (last.size === 0) this.#last.delete(route);
     });
     for (const name of names) last.set(name, own);
     this.#last.set(route, last);
     return await (await begun).result;
-  }
-
-  /** Resolves once every call so far has begun; `null` if none waits. */
-  settled(): Promise<unknown> | null {
-    if (this.#last.size === 0) return null;
-    return Promise.all([...this.#last.keys()].map((route) => this.before(route, null)));
   }
 }

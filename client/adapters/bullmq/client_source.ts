@@ -3,14 +3,14 @@
 
 import type { FelixClient } from "../../client_types.ts";
 import { ClosedError } from "../../errors/classes.ts";
-import type { BeforeClose } from "../../stream/stream_handle.ts";
+import type { Holder } from "../../call/accepted_calls.ts";
 
 type Given = Pick<FelixClient, "queue">;
 type Own = Pick<FelixClient, "queue" | "close">;
 
 export class ClientSource {
   /** What the client waits for when it closes; set once one of its queues is open. */
-  beforeClose: Set<BeforeClose> | undefined;
+  holders: Set<Holder> | undefined;
   readonly #source: Promise<Given> | (() => Promise<Own>);
   readonly #isUsed: () => boolean;
   #own: Promise<Own> | undefined;

@@ -2,16 +2,12 @@
 // adapters. Rules: nothing here throws into Socket.IO; a failure is reported. No server waits for
 // one that only emits.
 
+import type { Holder } from "../../call/accepted_calls.ts";
 import type { CacheHandle } from "../../cache/cache_handle.ts";
 import { guarded } from "../../call/call_guard.ts";
 import { ClosedError } from "../../errors/classes.ts";
 import { microtask } from "../../internal/microtask.ts";
-import {
-  BEFORE_CLOSE,
-  type BeforeClose,
-  type FelixStream,
-  type StreamHandle,
-} from "../../stream/stream_handle.ts";
+import { type FelixStream, HOLDERS, type StreamHandle } from "../../stream/stream_handle.ts";
 import { type Message, MessageLog, type OnSettled, OPERATION } from "./log.ts";
 import { Turns } from "./order.ts";
 import { BROADCAST } from "./replay.ts";
@@ -51,11 +47,11 @@ export class Hub {
   /** The main adapters of the servers that have no port and no listener so far, by their id. */
   readonly #emitters = new Map<string, Adapter>();
   /** Absent if the handle is not a client's own. */
-  readonly #beforeClose: Set<BeforeClose> | undefined;
+  readonly #holders: Set<Holder> | undefined;
 
   constructor(stream: StreamHandle, cache: CacheHandle | undefined, report: Hub["report"]) {
     this.report = report;
-    this.#beforeClose = (stream as Partial<FelixStream>)[BEFORE_CLOSE];
+    this.#holders = (stream as Partial<FelixStream>)[HOLDERS];
     this.log = new MessageLog(stream, {
       message: (message, cursor) => this.#receive(message, cursor),
       gap: () => {
@@ -78,7 +74,7 @@ export class Hub {
 
   /** Registers a server by its main adapter, once that has its id. */
   addServer(root: Adapter): void {
-    this.#beforeClose?.add(this.#flush);
+    this.#holders?.add(this.#flush);
     if (!this.#isEmitter(root)) return;
     this.#emitters.set(root.uid, root);
     // Socket.IO's constructor creates the adapter before it attaches the server.
@@ -110,9 +106,9 @@ export class Hub {
   }
 
   /** `io.close()` fails on a server without a port, so closing the client closes its adapters. */
-  readonly #flush = async (): Promise<void> => {
+  readonly #flush = async (isClosing: boolean): Promise<void> => {
     const portless = this.#all.filter(({ nsp }) => nsp.server.engine === undefined);
-    await Promise.all(portless.map((adapter) => adapter.close()));
+    if (isClosing) await Promise.all(portless.map((adapter) => adapter.close()));
     await this.log.flush();
   };
 
@@ -143,7 +139,7 @@ export class Hub {
       }
     }).catch(report);
     if (!isLast) return;
-    this.#beforeClose?.delete(this.#flush);
+    this.#holders?.delete(this.#flush);
     log.close(new ClosedError({ message: "the adapter is closed", operation: OPERATION }));
   }
 
