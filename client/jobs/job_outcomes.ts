@@ -5,7 +5,7 @@ import { JOB_LIMITS } from "@felix/wire";
 import type { AckOutcome } from "../groups/claim_types.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
 import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
-import { encode, JSON_CODEC } from "../values/codec.ts";
+import { encode, JSON_CODEC, wholeJson } from "../values/codec.ts";
 import { checkBackoff } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { JobBackoff } from "./queue_types.ts";
@@ -19,52 +19,29 @@ export class NoResult {
   constructor(readonly reason: string) {}
 }
 
-type Warn = (message: string) => void;
+/** The default codec for results, which stores a bigint, such as an offset, as decimal text. */
+const RESULT_CODEC: JobCodec = {
+  ...JSON_CODEC,
+  encode: (value) => wholeJson(value, "result", true) ?? "",
+};
 
-/** With the default codec and `warn`, a bigint is stored as decimal text instead of failing. */
-function encodeResult(codec: JobCodec, value: unknown, operation: string, warn?: Warn): Uint8Array {
-  try {
-    return encode(codec, value, operation, warn);
-  } catch (error) {
-    if (codec !== JSON_CODEC || warn === undefined) throw error;
-    const asText = (_: string, each: unknown) => typeof each === "bigint" ? `${each}` : each;
-    const bytes = encode(
-      { ...codec, encode: (all) => JSON.stringify(all, asText) },
-      value,
-      operation,
-    );
-    warn(`${operation}: the bigints of a result are stored as decimal text`);
-    return bytes;
-  }
-}
-
-/**
- * Encodes a job's result. One that is too large must not fail a job that has succeeded, so the job
- * is completed without it. @throws {InvalidArgumentError} the codec has thrown
- */
-export function resultOf(
-  codec: JobCodec,
-  value: unknown,
-  operation: string,
-  warn?: Warn,
-): AckOutcome {
-  if (value instanceof NoResult) return { result: undefined, resultError: value.reason };
-  const result = value === undefined ? undefined : encodeResult(codec, value, operation, warn);
+/** Encodes a job's result, unless it is too large. @throws {InvalidArgumentError} */
+export function sizedResultOf(codec: JobCodec, value: unknown, operation: string): AckOutcome {
+  const result = value === undefined ? undefined : encode(codec, value, operation);
   if ((result?.length ?? 0) <= JOB_LIMITS.resultBytes) return { result };
   return { result: undefined, resultError: "it is larger than 64 KiB" };
 }
 
-/** Like `resultOf`, for a handler, which cannot be told that its result cannot be encoded. */
-export function handlerResultOf(
-  codec: JobCodec,
-  value: unknown,
-  operation: string,
-  warn?: Warn,
-): AckOutcome {
+/**
+ * Encodes a job's result. One that cannot be stored must not fail or repeat a job that has
+ * succeeded, so the job is completed without it.
+ */
+export function resultOf(codec: JobCodec, value: unknown, operation: string): AckOutcome {
   try {
-    return resultOf(codec, value, operation, warn);
+    if (value instanceof NoResult) return { result: undefined, resultError: value.reason };
+    return sizedResultOf(codec === JSON_CODEC ? RESULT_CODEC : codec, value, operation);
   } catch (error) {
-    const { reason } = describeError((error as Error).cause);
+    const { reason } = describeError((error as Error).cause ?? error);
     return { result: undefined, resultError: reason.slice(0, 256).toWellFormed() };
   }
 }

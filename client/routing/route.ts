@@ -40,8 +40,6 @@ export class Route {
   ensure: (() => Promise<void>) | null = null;
   /** Whether `ensure` has succeeded. */
   isEnsured = false;
-  /** How many written values have been examined for an unstable schema. */
-  examinedValues = 0;
   readonly #owners = new Map<number, KnownOwner>();
 
   constructor(kind: "stream" | "cache", namespace: string, name: string) {

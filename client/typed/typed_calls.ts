@@ -28,13 +28,19 @@ export class TypedCalls<Data> {
     send: (payloads: Uint8Array[]) => Result | Promise<Result>,
     key: string | null = null,
   ): Promise<Result> {
-    const payloads = all.map((value) => this.values.encode(value, operation));
-    const checks = payloads.flatMap((payload, at) => {
-      const check = this.values.validate(all[at], payload, operation);
-      // The validator may throw at a later value, before this one is awaited.
-      check?.catch(() => {});
-      return check ?? [];
-    });
+    const payloads: Uint8Array[] = [];
+    const checks: Promise<unknown>[] = [];
+    for (let at = 0; at < all.length; at++) {
+      const stored = this.values.bytesOf(all[at], operation);
+      if (!("then" in stored)) {
+        payloads[at] = stored;
+        continue;
+      }
+      const check = stored.then((bytes) => payloads[at] = bytes);
+      // A later value may be refused before this one is awaited.
+      check.catch(() => {});
+      checks.push(check);
+    }
     const checked = checks.length === 0 ? null : Promise.all(checks);
     checked?.catch(() => {});
     return await this.inTurn(operation, options, () => send(payloads), key, checked);

@@ -1,45 +1,92 @@
 // Converts an application's values to bytes, and back (spec/client.md §21). Rule: the bytes are a
-// copy, so the caller may change its value once the call has returned.
+// copy, so the caller may change its value once the call has returned, and they have all of its
+// content.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
+import { refuse } from "../internal/arguments.ts";
 import { fromJson, toBytes } from "../internal/bytes.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
-import { lostIn } from "./json_losses.ts";
+import { describeLoss, lossIn } from "./json_losses.ts";
 import type { JobCodec } from "./value_types.ts";
 
 const encoder = new TextEncoder();
 const slab = new ValueSlab();
 
-/** The default codec; `undefined` is the empty payload. */
+const ASYNCHRONOUS_DECODE = "the codec's decode must not return a promise: decode " +
+  "synchronously, and do asynchronous work in the schema or after the read";
+
+/** The default codec; `undefined` is the empty payload. It refuses what JSON would empty. */
 export const JSON_CODEC: JobCodec = {
-  encode: (value) => JSON.stringify(value) ?? "",
+  encode: (value) => wholeJson(value, "data") ?? "",
   decode: (bytes) => bytes.length === 0 ? undefined : fromJson(bytes),
 };
 
-/** `codec`, which also calls `warn` if its `decode` returns a promise. */
-export function warningOfPromises(codec: JobCodec, warn: () => void): JobCodec {
+/**
+ * `JSON.stringify` for a value called `root`. With `takesBigints`, those become decimal text.
+ * @throws {TypeError} the JSON would lack a part of the value
+ */
+export function wholeJson(value: unknown, root: string, takesBigints = false): string | undefined {
+  let text: string | undefined;
+  try {
+    // This comes first, because it refuses a circular value.
+    text = JSON.stringify(value);
+  } catch {
+    // If a bigint was the cause, the search below says where it is.
+    text = JSON.stringify(value, (_, each) => typeof each === "bigint" ? `${each}` : each);
+  }
+  const loss = lossIn(value, takesBigints);
+  if (loss !== undefined) throw new TypeError(describeLoss(loss, root));
+  return text;
+}
+
+/**
+ * A program's `codec`, made to refuse a `decode` that returns a promise, or else the default.
+ * @throws {InvalidArgumentError} `decode` is an async function
+ */
+export function checkedCodec(codec: JobCodec | undefined, operation: string): JobCodec {
+  if (!codec || codec === JSON_CODEC) return JSON_CODEC;
+  const isAsync = Object.prototype.toString.call(codec.decode) === "[object AsyncFunction]";
+  refuse(isAsync ? ASYNCHRONOUS_DECODE : null, operation);
+  let isProbed = false;
   return {
-    encode: (value) => codec.encode(value),
+    encode(value) {
+      const encoded = codec.encode(value);
+      if (isProbed) return encoded;
+      // Decode the first value, so that nothing is written that the program could not read.
+      const bytes = new Uint8Array(toBytes(encoded, operation));
+      if (returnsPromise(codec, bytes.slice())) throw new TypeError(ASYNCHRONOUS_DECODE);
+      isProbed = true;
+      return bytes;
+    },
     decode(bytes) {
       const value = codec.decode(bytes);
-      if (value instanceof Promise) warn();
+      if (abandonIfPromise(value)) throw new TypeError(ASYNCHRONOUS_DECODE);
       return value;
     },
   };
 }
 
-/** Encodes a value; calls `warn` if the default codec loses data. @throws {InvalidArgumentError} */
-export function encode(
-  codec: JobCodec,
-  value: unknown,
-  operation: string,
-  warn?: (message: string) => void,
-): Uint8Array {
+function returnsPromise(codec: JobCodec, bytes: Uint8Array): boolean {
+  try {
+    return abandonIfPromise(codec.decode(bytes));
+  } catch {
+    // A program that only writes may be unable to decode, for example without a private key.
+    return false;
+  }
+}
+
+/** Whether `value` is a promise, whose rejection is then ignored. */
+function abandonIfPromise(value: unknown): boolean {
+  if (typeof (value as PromiseLike<unknown> | null)?.then !== "function") return false;
+  (value as PromiseLike<unknown>).then(undefined, () => {});
+  return true;
+}
+
+/** Encodes a value. @throws {InvalidArgumentError} */
+export function encode(codec: JobCodec, value: unknown, operation: string): Uint8Array {
   try {
     const encoded = codec.encode(value);
     if (typeof encoded === "string") {
-      const lost = warn && codec === JSON_CODEC && lostIn(value, encoded);
-      if (lost) warn(`${operation}: ${lost}`);
       // Try a buffer of one byte per character first: it is enough for ASCII, and most JSON is
       // ASCII.
       const bytes = slab.take(encoded.length);

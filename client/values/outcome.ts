@@ -23,9 +23,6 @@ export function withData<Holder extends object, Data>(
   return Object.defineProperty(holder, "data", { ...member, configurable: true }) as never;
 }
 
-/** Marks the result of a typed `getMany`, which a step can store although it is a `Map`. */
-export const TYPED_MAP: unique symbol = Symbol.for("felix.typedMap");
-
 /** The member that `withData` has added, in the form in which a step stores it. */
 export function storedData(holder: object): { data?: unknown; dataError?: string } {
   try {

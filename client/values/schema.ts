@@ -1,12 +1,23 @@
 // Applies a Standard Schema to the values of queues, streams and caches (spec/client.md §21). Rule:
-// a write and a read both validate the value as it is decoded from its stored bytes.
+// a write stores the schema's output, and only if a read of those bytes gives that output again.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { refuse } from "../internal/arguments.ts";
+import { encode } from "./codec.ts";
+import { isPlainCopy, isSame } from "./same_content.ts";
 import type { JobCodec, JobSchema, SchemaResult } from "./value_types.ts";
 
 /** An error's message has at most this many issues, and this many characters of each. */
 const SHOWN = { issues: 10, characters: 300 };
+const CONVERT_FIRST = "convert values before you write, and give the handle a schema that only " +
+  "describes what is stored";
+const AFTER_ENCODING = " (after encoding; change the schema, or pass a codec)";
+const REFUSES_OUTPUT = ` (the schema refuses its own output: ${CONVERT_FIRST})`;
+const CHANGES_OUTPUT = "the schema changes its own output, so a read would not return what is " +
+  `stored: ${CONVERT_FIRST}`;
+
+/** The bytes to store, or a promise of them if the schema is asynchronous. */
+export type StoredBytes = Uint8Array | Promise<Uint8Array>;
 
 /** @throws {InvalidArgumentError} unless `schema` is absent or a Standard Schema */
 export function checkSchema(schema: JobSchema<unknown> | undefined, operation: string): void {
@@ -50,28 +61,65 @@ export async function checkedData<Data>(
 }
 
 /**
- * Validates `data` as a reader will see it, decoded from `payload`. Returns the output of a
- * synchronous schema that accepts it, and otherwise a promise. @throws {InvalidArgumentError}
+ * The bytes of the schema's output for `data`. The schema gets `data` as it is decoded from
+ * `payload`, so a later change to `data` has no effect. @throws {InvalidArgumentError}
  */
-export function validateStored(
-  { "~standard": standard }: JobSchema<unknown>,
+export function outputBytes(
+  schema: JobSchema<unknown>,
   codec: JobCodec,
   data: unknown,
   payload: Uint8Array,
   operation: string,
-): { readonly value: unknown } | Promise<void> {
+): StoredBytes {
+  const write = { standard: schema["~standard"], codec, data, payload, operation };
+  const result = parse(write, payload);
+  if ("then" in result) return result.then((settled) => bytesOfResult(write, settled));
+  // Most schemas change nothing. Their output needs neither a second encoding nor a second parse.
+  if (!result.issues && isPlainCopy(data, result.value)) return payload;
+  return bytesOfResult(write, result);
+}
+
+/** One value that is being written. */
+interface Write {
+  readonly standard: JobSchema<unknown>["~standard"];
+  readonly codec: JobCodec;
+  readonly data: unknown;
+  readonly payload: Uint8Array;
+  readonly operation: string;
+}
+
+type Parsed = SchemaResult<unknown> | Promise<SchemaResult<unknown>>;
+
+function parse({ standard, codec, operation }: Write, bytes: Uint8Array): Parsed {
   let stored: unknown;
   try {
-    stored = codec.decode(payload);
+    stored = codec.decode(bytes);
   } catch (cause) {
     throw new InvalidArgumentError({ message: `cannot be decoded: ${cause}`, operation, cause });
   }
-  const explain = async (result: SchemaResult<unknown>): Promise<void> => {
-    if (!result.issues) return;
-    outputOf(await standard.validate(data), operation);
-    outputOf(result, operation, " (after encoding; change the schema, or pass a codec)");
-  };
-  const result = standard.validate(stored);
-  if ("then" in result) return result.then(explain);
-  return result.issues ? explain(result) : { value: result.value };
+  return standard.validate(stored);
+}
+
+function bytesOfResult(write: Write, result: SchemaResult<unknown>): StoredBytes {
+  const { standard, codec, data, payload, operation } = write;
+  if (result.issues) {
+    // The issues of the caller's own value are clearer, if it has any.
+    return after(standard.validate(data), (direct) => {
+      outputOf(direct, operation);
+      return outputOf<never>(result, operation, AFTER_ENCODING);
+    });
+  }
+  const bytes = encode(codec, result.value, operation);
+  if (bytes.length === payload.length && bytes.every((byte, at) => byte === payload[at])) {
+    return payload;
+  }
+  return after(parse(write, bytes), (again) => {
+    const isStable = isSame(result.value, outputOf(again, operation, REFUSES_OUTPUT));
+    refuse(isStable ? null : CHANGES_OUTPUT, operation);
+    return bytes;
+  });
+}
+
+function after(parsed: Parsed, next: (result: SchemaResult<unknown>) => Uint8Array): StoredBytes {
+  return "then" in parsed ? parsed.then(next) : next(parsed);
 }

@@ -31,6 +31,6 @@ export interface SchemaInput<Input> {
 export interface JobCodec {
   /** Encodes a value; a returned string is stored as UTF-8. */
   encode(value: unknown): BytesLike;
-  /** Decodes stored bytes, synchronously. If it throws, the job becomes a dead letter. */
+  /** Decodes stored bytes; a promise is refused. If it throws, the job becomes a dead letter. */
   decode(bytes: Uint8Array): unknown;
 }

@@ -2,9 +2,11 @@
 // entry point that its manifest does not list.
 
 export { WorkerJob } from "../../groups/worker/worker_job.ts";
-export { encode, JSON_CODEC } from "../../values/codec.ts";
+export { checkedCodec, encode } from "../../values/codec.ts";
+export { backoffDelay, DEFAULT_BACKOFF, resultOf } from "../job_outcomes.ts";
 export { JobRunner } from "../job_worker.ts";
 export { RunningJob } from "../running_job.ts";
 export { decodeSteps, encodeStep } from "../step_format.ts";
 export type { HandlerRun } from "./handler_run.ts";
+export { encodeSent } from "./sent_value.ts";
 export { StoredErrors } from "./stored_value.ts";

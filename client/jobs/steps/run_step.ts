@@ -1,31 +1,30 @@
 // One `job.step` call (spec/jobs.md §8). Rules: the nth call of a name gets that name's nth stored
 // outcome, and runs the function only if there is none. The function starts only when the limits
-// allow its result and all that led to it is stored.
+// allow its result and all that led to it is stored. It is retried before the handler sees an
+// error, and never because of its result.
 
 import { JOB_LIMITS } from "@felix/wire";
 import { TimeoutError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { describeError } from "../../groups/worker/describe_error.ts";
 import * as known from "../../internal/known_options.ts";
-import { isError } from "../../internal/realm.ts";
 import { backgroundTimeout } from "../../runtime/runtime.ts";
 import { refuse, whole } from "../../internal/arguments.ts";
 import { checkBackoff } from "../job_meta.ts";
-import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
+import { backoffDelay } from "../job_outcomes.ts";
 import { isTraced } from "../../groups/worker/message_spans.ts";
 import { startStepSpan } from "../job_spans.ts";
 import type { StepContext, StepOptions } from "../queue_types.ts";
 import type { Call } from "./call_order.ts";
 import type { Caller, HandlerRun } from "./handler_run.ts";
 import { formsOf } from "./job_form.ts";
-import { decodeResult, encodeResult } from "./step_result.ts";
+import { decodeResult, encodeResult, lostResult } from "./step_result.ts";
 import type { Entry } from "./step_store.ts";
 
 const OPERATION = "job.step";
 const MAX_ATTEMPTS = 100;
 const MAX_REASON_LENGTH = 256;
 const NO_OPTIONS: StepOptions = {};
-/** Matches the source of a function whose first parameter is an object pattern. */
-const DESTRUCTURES = /^[^(=]*\(\s*\{/;
 
 /** A step's arguments, and how to get its job's signal. */
 export interface Step {
@@ -64,8 +63,8 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         return { value: decodeResult(link.codec, formsOf(link), entry) as Value };
       }
       failuresMet.set(name, met + 1);
-      // Store the failure of a step with its own attempts at once, so that it is counted.
-      const storing = stored === undefined && entry.attempt !== undefined && store.commit();
+      // Store the failure at once, so that it is counted.
+      const storing = stored === undefined && store.commit();
       if (entry.until !== undefined) {
         await storing;
         before = entry;
@@ -96,8 +95,6 @@ export function checkStepOptions(options: StepOptions, operation: string): StepO
   if (backoff !== undefined) checkBackoff(backoff, operation);
   const isFunction = retryIf === undefined || typeof retryIf === "function";
   refuse(isFunction ? null : "retryIf must be a function", operation);
-  const idle = attempts === undefined && (backoff ? "backoff" : retryIf && "retryIf");
-  refuse(idle ? `a step's ${idle} needs its attempts` : null, operation);
   return options;
 }
 
@@ -112,7 +109,7 @@ async function attempt(
 ): Promise<Outcome> {
   const { store, worker: { link, errors } } = run;
   const { name } = step;
-  const { attempts, backoff = DEFAULT_BACKOFF, timeoutMs } = options;
+  const { backoff, timeoutMs } = options;
   run.order.set(call, "running");
   store.reserve(name, "step");
   await store.commit();
@@ -126,28 +123,31 @@ async function attempt(
   const since = store.nowMs;
   const outcome = await runFunction(run, call, step, number, timeoutMs);
   if ("value" in outcome) {
-    const { value } = outcome;
-    const result = encodeResult(
-      link.codec,
-      formsOf(link),
-      { name, value },
-      (text) => run.warn(text),
-    );
-    return { entry: store.note({ kind: "step", name, since, ...result }) };
+    const result = encodeResult(link.codec, formsOf(link), outcome.value);
+    try {
+      return { entry: store.note({ kind: "step", name, since, ...result }) };
+    } catch (error) {
+      if (!(error instanceof FelixError) || error.detail?.reason !== "step_limit") throw error;
+      return { entry: store.note({ kind: "step", name, since, ...lostResult(error) }) };
+    }
   }
   if (caller() === "returned") run.warnOfFailure(call, outcome.error);
-  // The function that made the call has ended and will not see the error, so the step runs again.
-  if (attempts === undefined && caller() !== "open") return run.halt(call, store.interruption);
-  const isRepeated = number < (attempts ?? 0) && !run.isFinal(outcome.error) &&
+  const attempts = options.attempts ?? Math.min(run.jobAttempts, MAX_ATTEMPTS);
+  const isRepeated = number < attempts && !run.isFinal(outcome.error) &&
     await mayRetry(run, options, outcome.error);
+  let until: number | undefined;
+  if (isRepeated) {
+    const delayMs = backoff ? backoffDelay(link, backoff, number) : await run.jobDelayMs(number);
+    until = store.nowMs + Math.ceil(delayMs);
+  }
   const entry = store.note({
     kind: "failed",
     name,
     since,
     data: errors.encode(outcome.error),
     reason: describeError(outcome.error).reason.slice(0, MAX_REASON_LENGTH),
-    ...attempts !== undefined && { attempt: number },
-    ...isRepeated && { until: store.nowMs + Math.ceil(backoffDelay(link, backoff, number)) },
+    attempt: number,
+    ...until !== undefined && { until },
   });
   return { entry, thrown: outcome };
 }
@@ -169,45 +169,27 @@ async function runFunction(
   attempt: number,
   timeoutMs: number | undefined,
 ) {
-  const { name, options = run.worker.steps, job } = step;
+  const { name, job } = step;
   const span = isTraced(run.worker.link.core.settings) ? startStepSpan(name, attempt) : undefined;
-  // Pass no argument without options: the function may have an optional parameter of its own.
-  if (options === undefined && !needsContext(step.run)) {
-    const outcome = await run.runFunction(call, step.run as () => unknown, span);
-    if ("error" in outcome && step.run.length > 0 && isReadOfUndefined(outcome.error)) {
-      run.warn(
-        `the function of "${name}" got no context: destructure it, or pass options, even {}`,
-      );
-    }
-    return outcome;
-  }
-  const timeout = new AbortController();
+  const timeout = timeoutMs === undefined ? undefined : new AbortController();
   let signal: AbortSignal | undefined;
   const context = {
     attempt,
     get signal() {
-      return signal ??= AbortSignal.any([job.signal, timeout.signal]);
+      return signal ??= timeout ? AbortSignal.any([job.signal, timeout.signal]) : job.signal;
     },
   };
+  if (timeoutMs === undefined) return await run.runFunction(call, () => step.run(context), span);
   let stopTimer: (() => void) | undefined;
   const limited = () =>
     new Promise((resolve, reject) => {
-      stopTimer = timeoutMs === undefined ? undefined : backgroundTimeout(() => {
+      stopTimer = backgroundTimeout(() => {
         const message = `the step "${name}" timed out after ${timeoutMs} ms`;
         const error = new TimeoutError(timeoutMs, { message, operation: OPERATION });
         reject(error);
-        timeout.abort(error);
+        timeout?.abort(error);
       }, timeoutMs);
       Promise.resolve(step.run(context)).then(resolve, reject);
     }).finally(() => stopTimer?.());
   return await run.runFunction(call, limited, span);
-}
-
-/** Whether a step's function would throw if it got no argument. */
-function needsContext(run: Step["run"]): boolean {
-  return run.length > 0 && DESTRUCTURES.test(Function.prototype.toString.call(run));
-}
-
-function isReadOfUndefined(error: unknown): boolean {
-  return isError(error) && error.name === "TypeError" && error.message.includes("undefined");
 }

@@ -15,6 +15,7 @@ import { splitResults } from "../step_format.ts";
 import type { Call } from "./call_order.ts";
 import * as children from "./children.ts";
 import type { HandlerRun, Settled } from "./handler_run.ts";
+import { decodeSent } from "./sent_value.ts";
 import { type Entry, stepLimit } from "./step_store.ts";
 
 export async function runSleep(run: HandlerRun, name: string, delayMs: number): Promise<void> {
@@ -53,7 +54,7 @@ export async function runWaitFor<Value>(
     await wake(run, call, name, timedOut ? untilMs : at);
     store.awaited.delete(name);
     try {
-      return { value: timedOut ? undefined : link.codec.decode(data!) as Value };
+      return { value: timedOut ? undefined : decodeSent(link.codec, name, data!) as Value };
     } catch (cause) {
       // The value stands, so let the handler decide how to continue.
       const message = `the value "${name}" cannot be decoded: ${cause}`;

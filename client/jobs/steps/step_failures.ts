@@ -1,9 +1,9 @@
-// Decides which failures of a run's calls are final, and which calls run again (spec/jobs.md §8).
-// Rule: the failure of a child, or of a step with attempts, is final. Any other is final if the
-// handler waited for a later step or children, which may have compensated for it.
+// The failures that a run's calls have thrown to the handler (spec/jobs.md §8). Rule: such a
+// failure is final. Only a `retryAfter` that responds to it, or a retry of the dead job, makes its
+// call run again.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { type Call, isInside } from "./call_order.ts";
+import type { Call } from "./call_order.ts";
 import { ErrorWatch, unwatched } from "./error_watch.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 import { isError } from "../../internal/realm.ts";
@@ -21,8 +21,8 @@ export interface Failure {
   readonly replayed?: ErrorWatch | undefined;
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
-  /** The call that the handler made on receiving the error, and all calls after it. */
-  readonly later: Call[];
+  /** Whether the handler made a call on receiving the error, before anything else settled. */
+  hasLedToCall?: true;
 }
 
 export class StepFailures {
@@ -39,8 +39,7 @@ export class StepFailures {
     this.#store = store;
   }
 
-  add(fields: Omit<Failure, "later">): Failure {
-    const failure = { ...fields, later: [] };
+  add(failure: Failure): Failure {
     this.#all.add(failure);
     return failure;
   }
@@ -67,10 +66,8 @@ export class StepFailures {
     this.#calls++;
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
-    for (const failure of this.#all) {
-      if (failure.call.outer !== call.outer) continue;
-      if (failure === this.#latest || failure.later.length > 0) failure.later.push(call);
-    }
+    const latest = this.#latest;
+    if (latest !== undefined && latest.call.outer === call.outer) latest.hasLedToCall = true;
   }
 
   /** Notes that a call has settled, with `failure` if it threw. */
@@ -78,17 +75,9 @@ export class StepFailures {
     if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;
   }
 
-  /** Whether `error` is, or was caused by, a final failure. */
+  /** Whether `error` is, or was caused by, the failure of a call. */
   isFinal(error: unknown): boolean {
-    return this.#causing(error).some(isFinal);
-  }
-
-  /** Why `error` is final although its step has no attempts; `undefined` for any other error. */
-  explain(error: unknown): string | undefined {
-    const failure = this.#causing(error).find((each) => !isExhausted(each) && waitedFor(each));
-    return failure && `"${failure.entry.name}" is not retried, because the handler then waited ` +
-        `for "${waitedFor(failure)!.name}": give it \`attempts\`, or the worker ` +
-        "`steps: { attempts }`";
+    return this.#causing(error).length > 0;
   }
 
   /**
@@ -106,41 +95,21 @@ export class StepFailures {
 
   /**
    * A failure whose rebuilt error the handler has rethrown as `error`, although an earlier run
-   * caught it and continued. That is assumed if the earlier run's worker `wasLost`.
+   * caught it and continued.
    */
-  unrecognized(error: unknown, wasLost = false): Failure | undefined {
-    return this.#causing(error).find((each) =>
-      each.replayed?.lookedAt && (each === this.misleading(each.call.outer) ||
-        (!this.#isPassed(each) && !isFinal(each) &&
-          (wasLost || this.#missedAfter(each.entry).length > 0)))
-    );
-  }
-
-  /**
-   * Makes calls run again after the handler, or the function of `scope`, has thrown `error`. If it
-   * threw in the turn of the latest failure (`isAtOnce`), no call after that failure has started.
-   */
-  forgetWith(error: unknown, isAtOnce: boolean, scope?: Call): void {
-    const causing = this.#causing(error);
-    for (const failure of this.#all) {
-      if (scope !== undefined && !isInside(failure.call, scope)) continue;
-      const isCause = causing.includes(failure) && !isFinal(failure);
-      if (isCause || this.#isOpen(failure, isAtOnce)) this.#store.forget(failure.entry);
-      if (isCause) this.#all.delete(failure);
-    }
+  unrecognized(error: unknown): Failure | undefined {
+    return this.#causing(error).find((each) => each === this.misleading(each.call.outer));
   }
 
   /**
    * Makes the calls run again whose failures a `retryAfter` may respond to. If the run has only
    * replayed, those include all that led to no call; otherwise every run would end the same way.
    */
-  forgetForRetry(isAtOnce: boolean, hasOnlyReplayed: boolean): void {
-    const latest = this.#latest?.later.length ? undefined : this.#latest;
+  forgetForRetry(hasOnlyReplayed: boolean): void {
+    const latest = this.#latest?.hasLedToCall ? undefined : this.#latest;
     for (const failure of this.#all) {
-      const isStuck = hasOnlyReplayed && latest === undefined && failure.later.length === 0;
-      if (failure === latest || isStuck || this.#isOpen(failure, isAtOnce)) {
-        this.#store.forget(failure.entry);
-      }
+      const isStuck = hasOnlyReplayed && latest === undefined && !failure.hasLedToCall;
+      if (failure === latest || isStuck) this.#store.forget(failure.entry);
     }
   }
 
@@ -148,15 +117,8 @@ export class StepFailures {
   namesToRetry(error: unknown): string[] {
     const causing = this.#causing(error);
     return [...this.#all]
-      .filter((each) => isFinal(each) && (causing.includes(each) || !this.#isPassed(each)))
+      .filter((each) => causing.includes(each) || !this.#isPassed(each))
       .map(({ entry }) => entry.name);
-  }
-
-  /** Whether a failure is new in this run, of a call without attempts, and has started no call. */
-  #isOpen(failure: Failure, isAtOnce: boolean): boolean {
-    // A child's failure that is forgotten is only read again, so it gives no further attempt.
-    if (failure.replayed || failure.entry.attempt !== undefined) return false;
-    return !this.#isPassed(failure) || (isAtOnce && failure === this.#latest);
   }
 
   /** Whether the handler has made any call since it got the error. */
@@ -208,20 +170,4 @@ function lacking(name: string, { lookedAt }: ErrorWatch): string {
 function causesOf(error: Error): unknown[] {
   const errors = "errors" in error && Array.isArray(error.errors) ? error.errors : [];
   return error.cause === undefined ? errors : [error.cause, ...errors];
-}
-
-function isFinal(failure: Failure): boolean {
-  return isExhausted(failure) || waitedFor(failure) !== undefined;
-}
-
-/** Whether a failure is that of a child, or the last of a step with attempts. */
-function isExhausted({ entry }: Failure): boolean {
-  return (entry.failure ?? entry.attempt) !== undefined;
-}
-
-/** The first other step or `children` call that the handler waited for after a failure. */
-function waitedFor({ later, entry }: Failure): Call | undefined {
-  return later.find(({ name, hasEffect, state }) =>
-    hasEffect && state.is === "settled" && name !== entry.name
-  );
 }

@@ -5,6 +5,7 @@ import { decoded } from "../../values/codec.ts";
 import type { JobCall, JobStep } from "../queue_types.ts";
 import type { JobCodec } from "../../values/value_types.ts";
 import { childId, type StepEntry } from "../step_format.ts";
+import { withoutMarks } from "./sent_value.ts";
 
 /** Builds one `JobCall` per name, in the order in which the names were first stored. */
 export function callsOf(
@@ -42,7 +43,8 @@ function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undef
   if (kind === "failed") return { kind, ...step, ...time("retryAt", entries.at(-1)!.until) };
   if (kind !== "planned") {
     const received = first("received");
-    const end = { ...time("endedAt", received?.at), ...decoded(codec, "value", received?.data) };
+    const value = received?.data && withoutMarks(received.data);
+    const end = { ...time("endedAt", received?.at), ...decoded(codec, "value", value) };
     const timedOut = received?.timedOut && { timedOut: true };
     return { kind: "wait", ...step, ...time("until", endOf(until)), ...end, ...timedOut };
   }

@@ -2,7 +2,8 @@
 // Rule: a wait takes no time, because the store's clock jumps to its end.
 
 import type { JobCodec } from "@felix/client";
-import { decodeSteps, encode, encodeStep, JSON_CODEC, WorkerJob } from "@felix/client/internal";
+import { checkedCodec, decodeSteps, encode, encodeSent } from "@felix/client/internal";
+import { encodeStep, resultOf, WorkerJob } from "@felix/client/internal";
 import type { QueueLink } from "@felix/client/internal";
 import process from "node:process";
 import { TestJobError, type TestJobOptions } from "./test_job_types.ts";
@@ -55,6 +56,7 @@ export class MemoryStore {
   /** The names of the `waitFor` calls without a timeout. */
   readonly endless: Set<string> = new Set();
   readonly #options: TestJobOptions;
+  readonly #codec: JobCodec;
   readonly #steps: Uint8Array[] = [];
   #progress: Uint8Array | undefined;
   /** When each `waitFor` without an outcome began. */
@@ -68,6 +70,7 @@ export class MemoryStore {
 
   constructor(options: TestJobOptions) {
     this.#options = options;
+    this.#codec = checkedCodec(options.codec, "testJob");
     const { values = {} } = options;
     this.#values = new Map(Object.getOwnPropertyNames(values).map((name) => [name, values[name]]));
     this.attempts = options.attempts ?? 1;
@@ -115,8 +118,8 @@ export class MemoryStore {
         try {
           const at = Number(id.split(".").at(-1));
           const value = await handler?.(childData(codec, items[at]) as never, at);
-          const result = value === undefined ? undefined : encode(codec, value, "testJob");
-          this.#children.set(id, { ...ended, state: "completed", result });
+          const { result, resultError: result_error } = resultOf(codec, value, "testJob");
+          this.#children.set(id, { ...ended, state: "completed", result, result_error });
         } catch (error) {
           const errors = [{ text: (error as Error)?.stack }];
           this.#children.set(id, { ...ended, state: "dead", reason: `${error}`, errors });
@@ -149,7 +152,7 @@ export class MemoryStore {
     };
     const ask = (_: number, type: string, body: object) =>
       Promise.resolve(this.#answer({ type, ...body }));
-    const codec = this.#options.codec ?? JSON_CODEC;
+    const codec = this.#codec;
     return {
       jobs,
       core,
@@ -202,7 +205,7 @@ export class MemoryStore {
     if (at === undefined || (value === undefined && !isOver)) return;
     const outcome = value === undefined
       ? { timedOut: true }
-      : { data: encode(this.link.codec, value, "testJob") };
+      : { data: encodeSent(this.link.codec, value, "testJob") };
     this.#steps.push(encodeStep({ kind: "received", name, at, ...outcome }));
     this.#waits.delete(name);
   }

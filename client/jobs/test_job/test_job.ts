@@ -3,6 +3,7 @@
 
 import type { HandlerJob, StepContext, StepOptions, WorkOptions } from "@felix/client";
 import { InvalidArgumentError } from "@felix/client/errors";
+import { backoffDelay, DEFAULT_BACKOFF } from "@felix/client/internal";
 import { encode, JobRunner, RunningJob, StoredErrors } from "@felix/client/internal";
 import type { HandlerRun, WorkerJob } from "@felix/client/internal";
 import { createHash } from "node:crypto";
@@ -46,8 +47,13 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
     schedule,
     signal,
     header: (name) => own(options.headers, name),
-    step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
-      const make = (job: HandlerJob) => job.step(name, own(options.steps, name) ?? run, limits!);
+    step<Value>(
+      name: string,
+      run: (context: StepContext) => Value | Promise<Value>,
+      limits?: StepOptions,
+    ) {
+      const used = own(options.steps, name) as typeof run | undefined ?? run;
+      const make = (job: HandlerJob) => job.step(name, used, limits);
       return call({ kind: "step", name }, make, limits?.timeoutMs !== undefined);
     },
     sleep: (name, value) => call({ kind: "sleep", name, value }, (job) => job.sleep(name, value)),
@@ -102,7 +108,11 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
       .then(() => run.order.check(), (error) => run.interrupt(error));
   };
   const errors = new StoredErrors([], () => {});
-  const memory = { link: store.link, errors, maxAttempts: 1, lingersMs: new Map(), skipWait };
+  const { link } = store;
+  const retryDelayMs = (_job: unknown, _meta: unknown, attempts: number): Promise<number> =>
+    Promise.resolve(backoffDelay(link, DEFAULT_BACKOFF, attempts));
+  const lingersMs = new Map();
+  const memory = { link, errors, maxAttempts: ATTEMPTS, retryDelayMs, lingersMs, skipWait };
   const held = store.claim(new Uint8Array(0), false);
   follow(held, options.signal);
   const job = new RunningJob(memory, held);

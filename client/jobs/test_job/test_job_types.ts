@@ -1,6 +1,6 @@
 // The public types of `testJob`, and its error.
 
-import type { HandlerJob, JobCodec, WorkOptions } from "@felix/client";
+import type { HandlerJob, JobCodec, StepContext, WorkOptions } from "@felix/client";
 
 /** Options of {@link testJob}: members of the job, and what its calls return. */
 export interface TestJobOptions
@@ -12,7 +12,7 @@ export interface TestJobOptions
   /** The job's headers. */
   readonly headers?: Readonly<Record<string, string>>;
   /** By name, functions that run in place of steps' own. */
-  readonly steps?: Readonly<Record<string, () => unknown>>;
+  readonly steps?: Readonly<Record<string, (context: StepContext) => unknown>>;
   /** By name, what `waitFor` returns; each is sent once. Any other wait times out. */
   readonly values?: Readonly<Record<string, unknown>>;
   /** By the name of a `children` call, the handler of one child; by default results are empty. */
