@@ -14,7 +14,7 @@ mail.work(async (job) => {
     if (attempt === 1) throw new Error("the mail server is busy");
     return `sent ${text} at attempt ${attempt}`;
   });
-}, { concurrency: 8, steps: { attempts: 3 } });
+}, { concurrency: 8 });
 
 const nightly = { cron: "0 3 * * *", timeZone: "Europe/Berlin" };
 await mail.schedule("digest", nightly, { kind: "digest", to: "all" });

@@ -8,7 +8,8 @@ import type { TypedStream } from "./stream_types.ts";
 
 /**
  * Makes a stream or cache take and return values instead of bytes, as a queue does. `schema` is a
- * Standard Schema, which checks each value when it is written and read. `codec` replaces JSON.
+ * Standard Schema, which checks each value when it is written and read; a write stores its
+ * output. `codec` replaces JSON.
  */
 export type ValueOptions<Data, Input = Data> =
   | { readonly schema: JobSchema<Data> & SchemaInput<Input>; readonly codec?: JobCodec }

@@ -52,7 +52,8 @@ export function isPlainCopy(value: unknown, copy: unknown): boolean {
   for (const name in value) {
     const member = (value as Members)[name];
     if (member === undefined) continue;
-    if (!isPlainCopy(member, (copy as Members)[name])) return false;
+    const other = (copy as Members)[name];
+    if (member !== other && !isPlainCopy(member, other)) return false;
     surplus--;
   }
   for (const name in copy) if ((copy as Members)[name] !== undefined) surplus++;

@@ -105,7 +105,7 @@ async function timeline({ tab, client }: Setting): Promise<void> {
   });
   await using _worker = queue.work(async (job) => {
     await job.log("begun");
-    await job.step(MARKUP, fail).catch(() => {});
+    await job.step(MARKUP, fail, { attempts: 1 }).catch(() => {});
     const twice = { attempts: 2, backoff: { baseMs: 200 } };
     await job.step("charge", ({ attempt }) => attempt === 1 ? fail() : "paid", twice);
     await job.children("print", labels, [0, 1, 2]).catch(() => {});

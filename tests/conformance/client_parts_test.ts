@@ -1,9 +1,11 @@
 // The client's parts fit each other: a step stores what any call returns (spec/jobs.md §8), and
 // `create` fails no call that the token allows (spec/client.md §19).
 
-import type { FelixClient, JobCodec, QueueHandle, WorkOptions } from "@felix/client";
-import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import type { FelixClient, JobCodec, QueueHandle, StepContext } from "@felix/client";
+import { assertEquals, assertGreater, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { Buffer } from "node:buffer";
 import { connectTo } from "../support/dev_client.ts";
+import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const DAY = 86_400_000;
@@ -91,22 +93,70 @@ Deno.test("a step returns what a call of the client has returned, also in a repl
   assertEquals(warnings, []);
 });
 
-Deno.test("a step's date becomes text, and a value that becomes `{}` warns", async () => {
+const KEPT = {
+  at: new Date(0),
+  offset: 1n,
+  file: Buffer.from("%PDF"),
+  embedding: Float32Array.of(1, 3, 4).subarray(1),
+  raw: Uint8Array.of(7).buffer,
+  stock: new Map([[1, { tags: new Set([new Date(5), NaN, -Infinity]) }]]),
+};
+
+Deno.test("a step keeps dates, bytes and collections, also in a replay", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const { client, warnings } = await watched(broker);
+  await using _ = client;
+  for (const value of [KEPT, ...Object.values(KEPT)]) {
+    assertEquals((await replayed(client.queue("flows"), () => value)).seen, [value, value]);
+  }
+  assertEquals(warnings, []);
+});
+
+Deno.test("a sent value keeps dates, bytes and collections, or is refused", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  await using client = await connectTo(broker);
+  const flows = client.queue("flows");
+  const job = await flows.add(null);
+  await assertRejects(() => job.send("a", [new Error()]), Error, "value.0 is an Error");
+  await job.send("a", KEPT);
+  await job.send("b", new Set([1]));
+  const seen: unknown[] = [];
+  await using _ = flows.work(async (job) => {
+    seen.push(await job.waitFor("a"));
+    if (seen.length === 1) await job.retryAfter(0);
+    await job.waitFor("b");
+  });
+  await job.result(SOON);
+  assertEquals(seen, [KEPT, KEPT]);
+  const last = (await job.info({ steps: true }))!.calls!.find(({ name }) => name === "b");
+  assertEquals(last?.kind === "wait" && last.value, [1], "it is listed as plain data");
+});
+
+Deno.test("a step whose value cannot be stored runs once, and only a read throws", async () => {
   await using broker = await DevBroker.start({ durable: true, catalog });
   const { client, warnings } = await watched(broker);
   await using _ = client;
   const flows = client.queue("flows");
-  const dated = await replayed<unknown>(flows, () => ({ at: new Date(0), offset: 1n }));
-  assertEquals(dated.seen[1], { at: "1970-01-01T00:00:00.000Z", offset: 1n });
-  assertEquals(warnings, []);
-  for (const value of [new Response(), new Map([["a", 1]]), new Set([1])]) {
-    assertEquals((await replayed<unknown>(flows, () => [value])).seen, [[{}], [{}]]);
-    assertMatch(warnings.pop()!, new RegExp(`"call" has a ${value.constructor.name}, .* as {}`));
+  const { seen } = await replayed(flows, () => ({ id: 7, response: new Response() }));
+  for (const { id, response } of seen) {
+    assertEquals(id, 7);
+    assertThrows(() => response.ok, Error, "value.response is a Response");
   }
   const circle: unknown[] = [];
   circle.push(circle);
-  await using _worker = flows.work((job) => job.step("call", () => circle), { onError() {} });
-  await assertRejects(async () => (await flows.add(null)).result(SOON), Error, "cannot be encoded");
+  for (const [value, reason] of [[circle, "circular"], ["x".repeat(5e6), "bytes"]] as const) {
+    for (const each of (await replayed(flows, () => value)).seen) {
+      assertThrows(() => each.length, Error, reason);
+    }
+  }
+  let runs = 0;
+  await using _worker = flows.work(
+    (job) => job.step("outer", () => job.step("call", () => new Response(`${runs++}`))),
+  );
+  const job = await flows.add(null);
+  await assertRejects(() => job.result(SOON), Error, "value is a Response");
+  assertEquals([(await job.info())!.state, runs], ["completed", 1]);
+  assertEquals(warnings, ["job completed without its result"]);
 });
 
 Deno.test("a queue's own codec gets a step's result as it is, unless it refuses it", async () => {
@@ -121,21 +171,26 @@ Deno.test("a queue's own codec gets a step's result as it is, unless it refuses 
   assertEquals((await replayed(flows, () => ({ offset: 1n }))).seen[1], { offset: 1n });
 });
 
-Deno.test("a step's function gets its context if it destructures it, or has options", async () => {
+Deno.test("a step always gets its context, and by default its job's attempts", async () => {
   await using broker = await DevBroker.start({ durable: true, catalog });
-  const { client, warnings } = await watched(broker);
-  await using _ = client;
+  await using client = await connectTo(broker);
   const flows = client.queue("flows");
-  const run = async (options: WorkOptions) => {
-    await using _ = flows.work(async (job) => [
-      await job.step("pattern", ({ attempt }) => attempt),
-      await job.step("name", (context) => context.attempt).catch(() => "no context"),
-    ], options);
-    return await (await flows.add(null)).result(SOON);
-  };
-  assertEquals([await run({ steps: { attempts: 2 } }), warnings], [[1, 1], []]);
-  assertEquals(await run({}), [1, "no context"]);
-  assertMatch(warnings.join(), /"name" got no context: destructure it, or pass options/);
+  await flows.configure({ backoff: { baseMs: 1, maxMs: 1 } });
+  const ship = (...all: StepContext[]) => Promise.reject(new Error(`${all[0]!.attempt}`));
+  await using _ = flows.work(async (job) => [
+    await job.step("ship", ship).catch((error) => error.message),
+    await job.step("own", ship, { attempts: 2 }).catch((error) => error.message),
+    job.attempts,
+  ]);
+  const run = async (options = {}) => await (await flows.add(null, options)).result(SOON);
+  assertEquals(await run(), ["5", "2", 1]);
+  assertEquals(await run({ attempts: 1 }), ["1", "2", 1]);
+  await flows.configure({ attempts: 7 });
+  assertEquals(await run(), ["7", "2", 1]);
+
+  const slow = await flows.add(null, { backoff: { baseMs: 2 * DAY, maxMs: 2 * DAY } });
+  await poll(async () => (await slow.info())!.state === "parked");
+  assertGreater((await slow.info())!.dueAt!.getTime(), Date.now() + DAY / 2, "the job's back-off");
 });
 
 Deno.test("`create` warns once of a retention that it does not apply", async () => {
@@ -184,16 +239,4 @@ Deno.test("`create` fails no call that the token allows", async () => {
     assertEquals(warnings.length, warns ? 1 : 0, permission);
     if (warns) assertMatch(warnings[0]!, /retentionMs: 86400000, which create cannot apply.*lacks/);
   }
-});
-
-Deno.test("the optional parameters of a step's function keep their types and values", async () => {
-  await using broker = await DevBroker.start({ durable: true, catalog });
-  await using client = await connectTo(broker);
-  const flows = client.queue("flows");
-  await using _ = flows.work(async (job): Promise<number[]> => [
-    await job.step("default", (now: number = 5) => now + 1000),
-    await job.step("optional", (context?) => context?.attempt ?? 3),
-    await job.step("rest", (...all) => all.length),
-  ]);
-  assertEquals(await (await flows.add(null)).result(SOON), [1005, 3, 0]);
 });

@@ -103,7 +103,8 @@ testsOnOneBroker("first mistakes", { durable: true }, {
   "a replay that reads what an error's copy lacks warns": withWarnings(async (client, warnings) => {
     const [queue, error] = [client.queue("events"), Object.assign(new Error(), { socket: wrong })];
     await using _worker = queue.work(async (job) => {
-      await job.step("call", () => Promise.reject(error)).catch(({ socket }) => socket);
+      await job.step("call", () => Promise.reject(error), { attempts: 1 })
+        .catch(({ socket }) => socket);
       await job.waitFor("go");
     });
     const job = await queue.add(null);

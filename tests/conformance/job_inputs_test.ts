@@ -79,10 +79,8 @@ testsOnOneBroker("job inputs", { durable: true }, {
   },
 
   "data that would fail its schema after encoding is refused": withClient(async (client) => {
-    using _warnings = captureWarnings(/JSON does not preserve Set/);
     const rows: [z.ZodType, unknown][] = [
       [z.object({ at: z.date() }), { at: new Date(0) }],
-      [z.set(z.string()), new Set(["a"])],
       [z.array(z.string().optional()).refine(() => Promise.resolve(true)), ["a", undefined]],
     ];
     for (const [schema, data] of rows) {

@@ -39,10 +39,10 @@ const TESTS: Record<string, Test> = {
       await job.step("flaky", () => {
         if (runs.push("flaky") < 4) throw new Error("later");
       });
-      return [job.attempts, ...values.map(String)];
+      return [job.attempts, values[0] instanceof Date, `${values[1]}`];
     }, AT_ONCE);
     const job = await queue.add(null);
-    assertEquals(await job.result(SOON), [2, "1970-01-01T00:00:00.000Z", "undefined"]);
+    assertEquals(await job.result(SOON), [1, true, "undefined"]);
     assertEquals(runs, ["date", "none", "flaky", "flaky"]);
     const { steps } = (await job.info({ steps: true }))!;
     assertEquals(steps!.map(({ name }) => name), ["date", "none", "flaky"]);
@@ -191,7 +191,8 @@ const TESTS: Record<string, Test> = {
   "draining or discarding a parent cancels its children": async (parents, children, client) => {
     const fail = () => Promise.reject(new Error("no"));
     await using _ = parents.work(
-      (job) => Promise.all([job.children("c", children, [1, 2]), job.step("fails", fail)]),
+      (job) =>
+        Promise.all([job.children("c", children, [1, 2]), job.step("a", () => {}).then(fail)]),
       { onError: () => ({ nack: { delayMs: HOUR_MS } }) },
     );
     await until(await parents.add(0, { attempts: 1 }), "dead");
@@ -222,7 +223,10 @@ const TESTS: Record<string, Test> = {
     const mail = (attempts: number) => attempts < 3 ? Promise.reject(new Error("no")) : "sent";
     await using _ = queue.work(
       (job) =>
-        Promise.all([job.step("charge", charge), job.step("mail", () => mail(job.attempts))]),
+        Promise.all([
+          job.step("charge", charge),
+          job.step("mail", () => job.attempts).then(() => mail(job.attempts)),
+        ]),
       AT_ONCE,
     );
     assertEquals([await (await queue.add(null)).result(SOON), charges], [[1, "sent"], 1]);
@@ -260,7 +264,7 @@ const TESTS: Record<string, Test> = {
     }
   },
 
-  "a step that ran but cannot be stored ends the run, and skips catch": async (queue) => {
+  "a step that ran but cannot be stored skips catch": async (queue) => {
     using _warnings = captureWarnings(DEAD);
     const caught: unknown[] = [];
     await using worker = queue.work(async (job) => {
@@ -294,8 +298,8 @@ const TESTS: Record<string, Test> = {
     await using _ = queue.work(async (job) => {
       const step = (name: string, value: unknown = 0) => job.step(name, () => value);
       if (job.data === "twice") await step("a").then(() => step("a"));
-      if (job.data === "large") await step("a", "x".repeat(20 * 1024 * 1024));
-      if (job.data === "no JSON") await step("a", { toJSON: () => 1n });
+      if (job.data === "large") String(await step("a", "x".repeat(20 * 1024 * 1024)));
+      if (job.data === "no JSON") String(await step("a", new WeakMap()));
       if (job.data === "queue") await job.children("a", {} as never, [1]);
       if (job.data === "delay") await job.sleep("a", NaN);
       await Promise.all(Array.from({ length: 1001 }, (_, at) => step(`${at}`)));
@@ -310,7 +314,8 @@ const TESTS: Record<string, Test> = {
       attempts.push([codes[data], (await job.info())!.attempts]);
     }
     const [misuse, limit] = [["invalid_argument", 2], ["limit_exceeded", 1]];
-    assertEquals(attempts, [misuse, limit, misuse, misuse, limit, ["invalid_argument", 1]]);
+    const unstored = ["invalid_argument", 1];
+    assertEquals(attempts, [misuse, unstored, misuse, misuse, limit, unstored]);
   },
 };
 

@@ -25,7 +25,7 @@ Deno.test("a test job runs a handler to its end, and records its calls", async (
     children: { labels: (item: string) => `${item}!` },
     values: { ok: true },
   });
-  assertEquals(await handler(job), ["ch_1", "1970-01-01T00:00:00.000Z", ["a!"], true, undefined]);
+  assertEquals(await handler(job), ["ch_1", new Date(0), ["a!"], true, undefined]);
   assertEquals(job.calls.slice(1, 5), [
     { kind: "step", name: "date" },
     { kind: "children", name: "labels", value: ["a"] },
@@ -53,6 +53,39 @@ Deno.test("a test job refuses a name twice, and ends at `retryAfter`", async () 
   await job.step("a", () => 1);
   await assertRejects(() => job.sleep("a", 1), TestJobError, "used twice");
   await assertRejects(() => job.retryAfter(50), TestJobError, "after 50 ms");
+});
+
+Deno.test("a test job retries a step as often as its job, before the handler sees it", async () => {
+  const attempts: number[] = [];
+  const handler = (job: HandlerJob) =>
+    job.step("ship", (context) => Promise.reject(attempts.push(context.attempt))).catch(() => 0);
+  await handler(testJob(null));
+  assertEquals(attempts.splice(0), [1, 2, 3, 4, 5]);
+  await testJob(null).run(handler);
+  assertEquals(attempts.splice(0), [1, 2, 3, 4, 5]);
+  await testJob(null).run(handler, { retry: { maxAttempts: 7 } });
+  assertEquals(attempts.length, 7);
+});
+
+Deno.test("`retryAfter` runs a failed step again, also if a limiter has called the next", async () => {
+  let runs = 0;
+  const result = await testJob(null).run((job) =>
+    job.step("a", () => ++runs > 1 || Promise.reject(), { attempts: 1 }).catch(() => {
+      void job.step("next in a limiter", () => {});
+      return job.retryAfter(100);
+    })
+  );
+  assertEquals([result, runs], [true, 2]);
+});
+
+Deno.test("a test job treats values as a worker does", async () => {
+  const values = { picked: { items: new Set(["mug"]) } };
+  assertEquals(await testJob(null, { values }).waitFor("picked"), values.picked);
+  await assertRejects(() => testJob(new Set()).run(() => {}), Error, "data is a Set");
+  await assertRejects(() => testJob(null).run(() => new Map()), TestJobError, "result is a Map");
+  const job = testJob(null, { children: { labels: () => new Set() } });
+  const error = await assertRejects(() => job.children("labels", shipping, ["a"]), JobError);
+  assertEquals(error.code, "job_result_unusable");
 });
 
 Deno.test("a test job takes the branches that a worker would", async () => {

@@ -8,7 +8,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { testInMemory } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
-import { captureWarnings } from "../support/warnings.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const schema = z.object({ n: z.number() });
 /** Takes `n` milliseconds, and refuses 13. */
@@ -151,42 +151,77 @@ Deno.test("read starts wherever a subscription can, and a wrong key is named", a
   assertMatch(error.message, /key .*\(7\)/);
 });
 
-Deno.test("a codec whose decode returns a promise causes one warning", async () => {
+Deno.test("a codec whose decode returns a promise is refused", async () => {
+  using _warnings = captureWarnings(DEAD);
   await using broker = await DevBroker.start({ durable: true });
-  const codec = { encode: String, decode: (bytes: Uint8Array) => Promise.resolve(bytes.length) };
-  const readers: ((client: FelixClient) => Promise<unknown>)[] = [
-    async (client) => {
-      const stream = client.stream("events", { codec });
-      await stream.publishBatch(["abc", "de"]);
-      return (await stream.read()).records[0]!.data;
-    },
-    async (client) => {
-      const queue = client.queue("events", { codec });
-      await queue.add("abc");
-      const { promise, resolve } = Promise.withResolvers();
-      await using _worker = queue.work(({ data }) => resolve(data));
-      return await promise;
-    },
-  ];
-  for (const read of readers) {
-    using warnings = captureWarnings(/codec of .*events returns a promise from decode/);
-    await using client = await connectTo(broker);
-    assertEquals([await read(client), warnings.texts.length], [3, 1]);
-  }
+  await using client = await connectTo(broker);
+  const refusal = "must not return a promise";
+  const declared = { encode: String, decode: async () => await Promise.resolve(1) };
+  assertThrows(() => client.queue("events", { codec: declared }), InvalidArgumentError, refusal);
+  const codec = { encode: String, decode: () => Promise.reject(new Error("unawaited")) };
+  const stream = client.stream("events", { codec });
+  await assertRejects(() => stream.publish("abc"), InvalidArgumentError, refusal);
+  const job = await client.queue("events").add("abc");
+  const { records } = await stream.read();
+  assertEquals(records.length, 1);
+  assertThrows(() => records[0]!.data, FelixError, refusal);
+  await using _worker = client.queue("events", { codec }).work(() => {});
+  await assertRejects(() => job.result(), FelixError, refusal);
 });
 
-Deno.test("what JSON loses causes one warning, and a result keeps its bigints", async () => {
-  using warnings = captureWarnings(/JSON does not preserve Set/, /decimal text/);
+Deno.test("what JSON would empty is refused wherever a value is written", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const queue = client.queue("events");
-  await queue.add({ empty: {}, none: null, at: new Date() });
-  assertEquals(warnings.texts, []);
-  await queue.add({ tags: new Set([1]) });
-  const job = await queue.add({ tags: new Set([2]) });
-  await using _worker = queue.work(() => ({ offset: 7n }));
-  assertEquals(await job.result(), { offset: "7" });
-  assertEquals(warnings.texts.length, 2);
+  const cache = client.cache("sessions", { schema: z.unknown() });
+  const data = { to: [new Set(["ada"])] };
+  const refused = (write: () => Promise<unknown>) =>
+    assertRejects(async () => await write(), InvalidArgumentError, ".to.0 is a Set");
+  await refused(() => queue.addMany([{ data: 1 }, { data }]));
+  await refused(() => queue.request(data));
+  await refused(() => queue.schedule("s", { everyMs: 1000 }, data));
+  await refused(() => client.stream("events", { schema: z.unknown() }).publishBatch([1, data]));
+  await refused(() => cache.put("k", data));
+  await refused(() => cache.getOrSet("k", () => data));
+  assertEquals([(await client.stream("events").read()).records, await cache.get("k")], [[], null]);
+  await using _worker = queue.work(async (job) => {
+    await refused(() => job.progress(data));
+    await refused(() => job.children("c", queue, [data]));
+    await refused(() => job.restart(data));
+  });
+  await (await queue.add({ empty: {}, none: null, at: new Date() }, { attempts: 1 })).result();
+});
+
+Deno.test("a job whose result JSON would empty completes, and only its result fails", async () => {
+  using warnings = captureWarnings();
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events");
+  const claimed = await queue.add(0);
+  await (await queue.claim())[0]!.complete({ tags: new Set() });
+  await using _worker = queue.work(({ data }) => data ? { offset: 7n } : { tags: new Set() });
+  for (const job of [claimed, await queue.add(0)]) {
+    await assertRejects(() => job.result(), FelixError, "result.tags is a Set");
+    assertEquals((await job.info())!.state, "completed");
+  }
+  assertEquals([await (await queue.add(1)).result(), warnings.texts], [{ offset: "7" }, []]);
+});
+
+Deno.test("schedules, children and restarts store the schema's output", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events", { schema });
+  const wide = (n: number) => ({ n, secret: "s" });
+  const stored = new Set<string>();
+  await using _worker = queue.work(async (job) => {
+    stored.add(JSON.stringify((await queue.job(job.ref).info())!.data));
+    if (job.data.n === 0) await job.children("c", queue, [wide(1)]);
+    if (job.data.n === 0) await job.restart(wide(2));
+  });
+  await (await queue.add(wide(0))).result();
+  await queue.schedule("s", { everyMs: 1000 }, wide(3));
+  await poll(() => stored.size === 4);
+  assertEquals([...stored], [0, 1, 2, 3].map((n) => JSON.stringify({ n })));
 });
 
 Deno.test("a slow validation delays no other key, and no call beyond its timeout", async () => {
@@ -236,36 +271,48 @@ const WRITES: Record<string, Write> = {
 };
 
 for (const [kind, write] of Object.entries(WRITES)) {
-  Deno.test(`a ${kind} warns once of each value that would be wrong in silence`, async () => {
+  const storedBy = async (client: FelixClient): Promise<string[]> => {
+    if (kind === "cache") return [await client.cache("sessions").getText("k") ?? []].flat();
+    const stream = client.stream(kind === "queue" ? "wide" : "events");
+    return (await stream.read({ last: 1 })).records.map((record) => record.text());
+  };
+
+  Deno.test(`a ${kind} stores its schema's output for the value as it was passed`, async () => {
     await using broker = await DevBroker.start({ durable: true });
-    const traps: [JobSchema<unknown>, unknown, RegExp][] = [
-      [z.number().transform((euros) => euros * 100), 5, /default\/\w+ changes its own output/],
-      [z.object({ id: z.string().default(() => crypto.randomUUID()) }), {}, /another result each/],
-      [z.object({ at: z.coerce.date() }), { at: new Date(NaN) }, /invalid Date as null/],
-    ];
-    for (const [schema, value, expected] of traps) {
-      using warnings = captureWarnings(expected);
-      await using client = await connectTo(broker);
-      await write(client, schema, value);
-      await write(client, schema, value);
-      assertEquals(warnings.texts.length, 1, `${expected}`);
+    await using client = await connectTo(broker);
+    let ids = 0;
+    const row = z.object({ name: z.string().trim(), id: z.number().default(() => ++ids) });
+    for (const schema of [row, row.refine(() => sleep(1).then(() => true))]) {
+      const value = { name: " ada ", passwordHash: "secret" };
+      const writing = write(client, schema, value);
+      value.name = "bob";
+      await writing;
+      assertEquals(await storedBy(client), [`{"name":"ada","id":${ids}}`]);
     }
   });
 
-  Deno.test(`a ${kind} parses only its first 100 values again`, async () => {
+  Deno.test(`a ${kind} refuses an output that does not validate to itself`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using client = await connectTo(broker);
-    let parses = 0;
-    const trimmed = z.string().trim().refine(() => ++parses);
-    await Promise.all(Array.from({ length: 110 }, () => write(client, trimmed, " a ")));
-    assertEquals(parses, 110 + 2 * 100);
+    const traps: [JobSchema<unknown>, unknown, string][] = [
+      [z.number().transform((euros) => euros * 100), 5, "changes its own output"],
+      [z.number().transform((n) => Promise.resolve(n + 1)), 5, "changes its own output"],
+      [z.string().transform((text) => text.split(",")), "a,b", "refuses its own output"],
+      [z.array(z.number()).transform((all) => new Set(all)), [1], "data is a Set"],
+      [z.object({ at: z.coerce.date() }), { at: new Date(NaN) }, "data.at is an invalid Date"],
+    ];
+    for (const [schema, value, expected] of traps) {
+      await assertRejects(() => write(client, schema, value), InvalidArgumentError, expected);
+    }
+    assertEquals(await storedBy(client), []);
   });
 
-  Deno.test(`a ${kind} parses a large value only once`, async () => {
+  Deno.test(`a ${kind} parses a value only once if its schema changes nothing`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using client = await connectTo(broker);
     let parses = 0;
-    await write(client, z.string().trim().refine(() => ++parses), " a".repeat(3000));
+    const dated = z.object({ at: z.coerce.date() }).refine(() => ++parses);
+    await write(client, dated, { at: new Date(0) });
     assertEquals(parses, 1);
   });
 

@@ -84,6 +84,11 @@ export class CallOrder {
     return this.#calls.size > 0;
   }
 
+  /** Whether the turn in which the last call settled is still running. */
+  get isInTurn(): boolean {
+    return this.#isInTurn;
+  }
+
   open(outer: Call | undefined, name = "", hasEffect = false): Call {
     const call: Call = { name, hasEffect, outer, state: { is: "loading" }, inner: 0 };
     // A step's function starts outside of any turn, so its first call begins one.

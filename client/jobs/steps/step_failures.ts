@@ -104,9 +104,10 @@ export class StepFailures {
   /**
    * Makes the calls run again whose failures a `retryAfter` may respond to. If the run has only
    * replayed, those include all that led to no call; otherwise every run would end the same way.
+   * In the turn of the latest failure (`isAtOnce`), no call that it led to has started.
    */
-  forgetForRetry(hasOnlyReplayed: boolean): void {
-    const latest = this.#latest?.hasLedToCall ? undefined : this.#latest;
+  forgetForRetry(isAtOnce: boolean, hasOnlyReplayed: boolean): void {
+    const latest = this.#latest?.hasLedToCall && !isAtOnce ? undefined : this.#latest;
     for (const failure of this.#all) {
       const isStuck = hasOnlyReplayed && latest === undefined && !failure.hasLedToCall;
       if (failure === latest || isStuck) this.#store.forget(failure.entry);

@@ -129,11 +129,13 @@ export function runProgram(
   };
   const decide = (path: string, decision: unknown) => step(`${path}=${decision}`);
 
-  const run = async (program: Program, path: string): Promise<unknown> => {
-    const parts = partsOf(program, path);
+  /** With `isCaught`, a step has one attempt, so that the `try` around it gets its failure. */
+  const run = async (program: Program, path: string, isCaught = false): Promise<unknown> => {
+    const catches = program.kind === "try" && program.recovery !== "rethrow" && !hasDefaults;
+    const parts = partsOf(program, path).map((part) => [...part, isCaught || catches] as const);
     switch (program.kind) {
       case "step":
-        return step(path, program.failures, program.durationMs);
+        return step(path, program.failures, program.durationMs, isCaught ? 1 : 0);
       case "attempts": {
         const Thrown = program.isRefused ? Refusal : Outage;
         const outcome = step(path, program.failures, 0, program.attempts, Thrown);
@@ -142,7 +144,8 @@ export function runProgram(
       }
       case "again":
         for (let tries = 0;; tries++) {
-          if (await step(path, program.failures).catch(caught) === path) return decide(path, "ok");
+          const outcome = await step(path, program.failures, 0, hasDefaults ? 0 : 1).catch(caught);
+          if (outcome === path) return decide(path, "ok");
           if (program.pauseMs !== null) await job.sleep(`${path} pause ${tries}`, program.pauseMs);
         }
       case "sleep":

@@ -15,13 +15,11 @@ export interface Observed {
   /** The answer to `send`, by the name of the wait. */
   readonly sends: ReadonlyMap<string, string>;
   readonly result: unknown;
-  /** When the dead job was retried, which renews the attempts of a step that led to no decision. */
-  readonly retriesMs?: readonly number[];
 }
 
 /** The ways in which `observed` differs from every uninterrupted run of `root`. */
 export function differences(root: Program, observed: Observed): string[] {
-  const { effects, sends, result, retriesMs = [] } = observed;
+  const { effects, sends, result } = observed;
   const problems: string[] = [];
   const explained = new Set<string>();
   const succeeded = (name: string): boolean => {
@@ -44,12 +42,7 @@ export function differences(root: Program, observed: Observed): string[] {
         const runs = effects.get(path) ?? [];
         const attempts = program.isRefused ? 1 : program.attempts;
         const decision = program.isRefused ? "refused" : "failed";
-        const decidedMs = effects.get(`${path}=${decision}`)?.[0]?.startMs ?? Infinity;
-        const rounds = Map.groupBy(
-          runs.filter((each) => !wasInterrupted(each)),
-          ({ startMs }) => retriesMs.filter((ms) => ms <= Math.min(startMs, decidedMs)).length,
-        );
-        if (rounds.values().some(({ length }) => length > attempts)) {
+        if (runs.filter((each) => !wasInterrupted(each)).length > attempts) {
           problems.push(`${path} ran ${runs.length} times`);
         }
         if (isOk) return decided(path, "ok") ?? UNFINISHED;

@@ -74,7 +74,7 @@ export function generatePrograms(seed: number, count: number): Promise<Program[]
   return fc.sample(fc.noBias(node("sequence", { parts })), { seed, numRuns: count });
 }
 
-/** Whether the worker of program number `index` gives all steps attempts. */
+/** Whether the worker of program number `index` sets the options of all steps. */
 export function hasDefaults(index: number): boolean {
   return index % 3 === 0;
 }
@@ -88,11 +88,6 @@ export function rerunOf(program: Program, index: number): string | undefined {
 /** Whether the call `name` belongs to the part at `path`. */
 export function isWithin(name: string, path: string): boolean {
   return name.startsWith(path) && !/\d/.test(name[path.length] ?? "");
-}
-
-/** Whether a step without attempts may fail before a `finally` step, which makes the job dead. */
-export function mayDie(program: Program, index: number): boolean {
-  return !hasDefaults(index) && partsOf(program, "p").some(([{ kind }]) => kind === "finally");
 }
 
 /** The direct parts of a program at `path`, each with its own path, which names its calls. */

@@ -11,7 +11,7 @@ import { type Child, dataOf, releaseOf, restartFirst, runProgram } from "./handl
 import { STUCK, type Trace } from "./handler.ts";
 import { differences, wasInterrupted } from "./interpreter.ts";
 import { isLimit, reachLimits, whenAccepted } from "./limits.ts";
-import { generatePrograms, hasDefaults, isWithin, mayDie, type Program } from "./program.ts";
+import { generatePrograms, hasDefaults, isWithin, type Program } from "./program.ts";
 import { rerunOf, walk } from "./program.ts";
 
 /** The worker of `RETRIED` has the option `steps`. */
@@ -182,10 +182,7 @@ async function checkTestJob(program: Program, index: number): Promise<string[]> 
         ? restartFirst(job)
         : runProgram(program, job, {} as never, trace, calm, release),
     { ...release.options, retry: { maxAttempts: 100 }, onError() {} },
-  ).catch((error) =>
-    // The interpreter has no result for a program that has not finished.
-    error instanceof release.Outage && mayDie(program, index) ? undefined : `${error}`
-  );
+  ).catch(String);
   const problems = [...trace.problems, ...differences(program, { ...trace, sends, result })];
   return problems.length === 0 ? [] : [JSON.stringify(program), "in testJob", ...problems];
 }
@@ -197,7 +194,7 @@ async function checkTestJob(program: Program, index: number): Promise<string[]> 
 async function check(client: FelixClient, program: Program, index: number, traces: Trace[]) {
   const queue = client.queue(hasDefaults(index) ? RETRIED : PARENTS);
   const job = await whenAccepted(() => queue.add(dataOf(index), CALL));
-  const [sends, retriesMs] = [new Map<string, string>(), [] as number[]];
+  const sends = new Map<string, string>();
   /** Sends the values of the part at `root`, and resolves to the job's result or error. */
   const finish = async (root: string): Promise<unknown> => {
     const sending = walk(program).map(async ([part, path]) => {
@@ -205,20 +202,14 @@ async function check(client: FelixClient, program: Program, index: number, trace
       await sleep(part.sendAfterMs);
       sends.set(path, await whenAccepted(() => job.send(path, "sent", CALL)));
     });
-    let result = await job.result(CALL).catch(String);
-    for (let deaths = 0; deaths < 50 && mayDie(program, index); deaths++) {
-      if (!`${result}`.includes("because the handler then waited for")) break;
-      retriesMs.push(performance.now());
-      await job.retry(CALL);
-      result = await job.result(CALL).catch(String);
-    }
+    const result = await job.result(CALL).catch(String);
     await Promise.all(sending);
     return result;
   };
   let [trace, result] = [traces[index]!, await finish("p")];
   const rerun = rerunOf(program, index);
   if (rerun !== undefined && `${result}`.includes(STUCK)) {
-    const observed = { ...trace, sends, retriesMs, result: trace.death!.result };
+    const observed = { ...trace, sends, result: trace.death!.result };
     trace.problems.push(...differences(program, observed));
     // A stalled worker may still add to the earlier trace.
     const effects = new Map([...trace.effects].filter(([name]) => !isWithin(name, rerun)));
@@ -230,7 +221,7 @@ async function check(client: FelixClient, program: Program, index: number, trace
   }
   const problems = [
     ...trace.problems,
-    ...differences(program, { ...trace, sends, retriesMs, result }),
+    ...differences(program, { ...trace, sends, result }),
   ];
   const { logs = [], steps } = (await job.info({ ...CALL, steps: true }))!;
   // A run that fails or crashes may log its last lines again, as may a step that waits.

@@ -11,6 +11,7 @@ import { asSteps } from "./steps.ts";
 
 const DAY_MS = 86_400_000;
 const SOON = { timeoutMs: 60_000 };
+const ONCE = { attempts: 1 };
 const QUICK = { retry: { baseMs: 10 } };
 
 interface Scene {
@@ -58,7 +59,8 @@ export const SCENARIOS: Scenarios = {
   "progress renews default attempts, and no others": withQueues(async ({ queue }) => {
     const campaign = (runs: Record<string, number> = {}) => async (job: HandlerJob) => {
       for (const name of ["a", "b", "c"]) {
-        await job.step(name, () => (runs[name] = (runs[name] ?? 0) + 1) <= 4 && fail());
+        if ((runs[name] = (runs[name] ?? 0) + 1) <= 4) fail();
+        await job.step(name, () => {});
       }
     };
     assertEquals((await runOne(queue, campaign())).state, "completed");
@@ -105,7 +107,7 @@ export const SCENARIOS: Scenarios = {
     let charges = 0;
     const handler = async (job: HandlerJob) => {
       const charge = () => Promise.reject(new Declined(`${++charges}`, { cause: 7 }));
-      const error = await job.step("card", charge).catch((error) => error);
+      const error = await job.step("card", charge, ONCE).catch((error) => error);
       if (!(error instanceof Declined)) throw error;
       await job.sleep("nap", 5000);
       return [error.message, error.code, error.cause];
@@ -121,21 +123,29 @@ export const SCENARIOS: Scenarios = {
     assertEquals([await job.result(SOON), charges], [["1", 402, 7], 1]);
   }),
 
-  "a failure that is rethrown or retried later does not stand": withQueues(async ({ queue }) => {
-    const responses: ((job: HandlerJob, error: unknown) => unknown)[] = [
-      () => fail("reworded"),
-      (job, cause) => job.log("alert").then(() => Promise.reject(new Error("", { cause }))),
-      (job) => job.retryAfter(100),
-      (job) => sleep(500).then(() => job.retryAfter(100)),
+  "a failure stands, unless the handler responds with retryAfter": withQueues(async ({ queue }) => {
+    const responses: [(job: HandlerJob, error: unknown) => unknown, unknown][] = [
+      [() => fail("reworded"), ["dead", 5, 1]],
+      [
+        (job, cause) => job.log("alert").then(() => Promise.reject(new Error("", { cause }))),
+        ["dead", 1, 1],
+      ],
+      [(job) => job.retryAfter(100), ["completed", 1, 3]],
+      [(job) => sleep(500).then(() => job.retryAfter(100)), ["completed", 1, 3]],
     ];
-    for (const respond of responses) {
+    for (const [respond, expected] of responses) {
       let runs = 0;
-      const { result } = await runOne(queue, (job) =>
-        Promise.all([
-          job.step("a", () => ++runs < 3 ? fail() : runs).catch((error) => respond(job, error)),
-          job.step("b", () => sleep(100)).then(() => job.step("c", () => "c")),
-        ]));
-      assertEquals(result, [3, "c"]);
+      const { state, attempts } = await runOne(
+        queue,
+        (job) =>
+          Promise.all([
+            job.step("a", () => ++runs < 3 && fail(), ONCE).catch((error) => respond(job, error)),
+            job.step("b", () => sleep(100)).then(() => job.step("c", () => "c")),
+          ]),
+        {},
+        { attempts: 5 },
+      );
+      assertEquals([state, attempts, runs], expected);
     }
   }),
 
@@ -143,7 +153,7 @@ export const SCENARIOS: Scenarios = {
     const did: string[] = [];
     await using _ = queue.work(async (job) => {
       try {
-        await job.step("charge", () => did.push("charge") === 1 && fail());
+        await job.step("charge", () => did.push("charge") === 1 && fail(), ONCE);
       } catch (error) {
         await job.sleep("grace", 100);
         await job.step("release", () => did.push("release"));
@@ -159,13 +169,13 @@ export const SCENARIOS: Scenarios = {
     const loop = await runOne(parts, async (job) => {
       let last;
       for (const tries of [0, 1]) {
-        last = await job.step("a", () => ++runs <= 2 && fail()).catch((error) => error);
+        last = await job.step("a", () => ++runs <= 2 && fail(), ONCE).catch((error) => error);
         if (last === false) return;
         await job.sleep(`pause ${tries}`, 100);
       }
       throw last;
     });
-    assertEquals([loop.state, runs], ["completed", 3]);
+    assertEquals([loop.state, runs], ["dead", 2]);
   }),
 
   "a worker's `steps` retry a step before the handler sees its error": withQueues(async (scene) => {
@@ -183,28 +193,21 @@ export const SCENARIOS: Scenarios = {
       outcomes.push([state, attempts, runs]);
     }
     assertEquals(outcomes, [["completed", 1, 3], ["dead", 1, 1], ["dead", 1, 2]]);
-    assertThrows(() => scene.queue.work(() => {}, { steps: { retryIf: () => true } }));
+    assertThrows(() => scene.queue.work(() => {}, { steps: { attempts: 0 } }));
   }),
 
-  "a failure is final only if the handler waited for a later step": withQueues(
-    async ({ queue }) => {
-      for (const isReworded of [false, true]) {
-        let runs = 0;
-        const { state } = await runOne(
-          queue,
-          (job) =>
-            job.step("a", () => ++runs < 2 && fail()).catch((error) => {
-              void job.step("next in a limiter", () => {});
-              throw isReworded ? new Error("reworded") : error;
-            }),
-        );
-        assertEquals([state, runs], ["completed", 2]);
-      }
-      const tidy = (job: HandlerJob) =>
-        job.step("a", fail).finally(() => job.step("tidy", () => {}));
-      assertMatch((await runOne(queue, tidy)).error!, /^Error: no .*waited for "tidy".*`steps: /);
-    },
-  ),
+  "by default, a step has its job's attempts, and no more": withQueues(async ({ queue }) => {
+    for (const [failures, expected] of [[4, ["completed", 1, 5]], [5, ["dead", 1, 5]]] as const) {
+      let runs = 0;
+      const { state, attempts } = await runOne(
+        queue,
+        (job) =>
+          job.step("a", () => ++runs <= failures && fail())
+            .finally(() => job.step("tidy", () => {})),
+      );
+      assertEquals<unknown>([state, attempts, runs], expected);
+    }
+  }),
 
   "a copy of an error leads to no other branch": withQueues(async ({ queue }) => {
     for (const otherwise of ["step", "return", "throw"]) {
@@ -296,7 +299,7 @@ export const SCENARIOS: Scenarios = {
       const job = await scene.queue.add(null);
       for (const [step, state] of [["reserve", "parked"], ["hold", end]] as const) {
         await using _ = scene.queue.work(async (job) => {
-          await job.step("enrich", thrown).catch(look);
+          await job.step("enrich", thrown, ONCE).catch(look);
           await job.step(step, () => {});
           await job.sleep("nap", 5000);
         });
@@ -323,7 +326,7 @@ export const SCENARIOS: Scenarios = {
 
   "a failure is stored while other steps still run": withQueues(async ({ queue }) => {
     queue.work((job) =>
-      Promise.any([job.step("primary", fail), job.step("backup", () => sleep(DAY_MS))])
+      Promise.any([job.step("primary", () => fail()), job.step("backup", () => sleep(DAY_MS))])
     );
     const job = await queue.add(null);
     await poll(async () => (await job.info({ steps: true }))!.calls?.[0]?.kind === "failed");
@@ -386,9 +389,10 @@ export const SCENARIOS: Scenarios = {
     const rethrown = await runOne(queue, (job) =>
       Promise.race([
         job.sleep("deadline", DAY_MS),
-        job.step("flaky", flaky).catch((error) => sleep(700).then(() => Promise.reject(error))),
+        job.step("flaky", flaky, ONCE)
+          .catch((error) => sleep(700).then(() => Promise.reject(error))),
       ]));
-    assertEquals(rethrown.result, true);
+    assertEquals([rethrown.state, runs], ["dead", 1]);
   }),
 
   "children from other items fail the attempt": withQueues(async ({ queue, parts }) => {
@@ -435,11 +439,7 @@ export const SCENARIOS: Scenarios = {
     const handlers = [
       (job: HandlerJob) => many(job, 1000).then(() => job.step("over", () => runs++)),
       (job: HandlerJob) => many(job, 997).then(() => job.children("over", parts, [1])),
-      (job: HandlerJob) =>
-        Promise.all([
-          job.step("a", fail),
-          job.step("b", () => sleep(50).then(unstorable)),
-        ]),
+      (job: HandlerJob) => job.step("unread", unstorable).then(({ length }) => length),
     ];
     const outcomes = [];
     for (const handler of handlers) {
@@ -456,7 +456,7 @@ export const SCENARIOS: Scenarios = {
 
   "a schema judges a job once": withQueues(async ({ client }) => {
     const validate = (value: unknown) =>
-      value as number > Date.now()
+      new Date(value as number).getTime() > Date.now()
         ? { value: new Date(value as number) }
         : { issues: [{ message: "is over" }] };
     const queue = client.queue<Date, number, number>("orders", {
