@@ -21,6 +21,18 @@ export const JSON_CODEC: JobCodec = {
   decode: (bytes) => bytes.length === 0 ? undefined : fromJson(bytes),
 };
 
+/** JSON that stores whatever `JSON.stringify` makes of a value, also `{}` for a `Set`. */
+export const LOSSY_JSON: JobCodec = {
+  encode: (value) => JSON.stringify(value) ?? "",
+  decode: JSON_CODEC.decode,
+};
+
+/** Refuses data of which `LOSSY_JSON` has lost a part. @throws {InvalidArgumentError} */
+export function refuseLoss(data: unknown, operation: string): void {
+  const loss = lossIn(data, false);
+  refuse(loss === undefined ? null : `cannot be encoded: ${describeLoss(loss, "data")}`, operation);
+}
+
 /**
  * `JSON.stringify` for a value called `root`. With `takesBigints`, those become decimal text.
  * @throws {TypeError} the JSON would lack a part of the value

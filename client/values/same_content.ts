@@ -48,14 +48,13 @@ export function isPlainCopy(value: unknown, copy: unknown): boolean {
     return true;
   }
   if (constructor !== Object) return false;
-  let surplus = 0;
+  let count = 0;
   for (const name in value) {
     const member = (value as Members)[name];
     if (member === undefined) continue;
     const other = (copy as Members)[name];
     if (member !== other && !isPlainCopy(member, other)) return false;
-    surplus--;
+    count++;
   }
-  for (const name in copy) if ((copy as Members)[name] !== undefined) surplus++;
-  return surplus === 0;
+  return count === Object.keys(copy).length;
 }

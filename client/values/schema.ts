@@ -3,7 +3,7 @@
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { refuse } from "../internal/arguments.ts";
-import { encode } from "./codec.ts";
+import { encode, JSON_CODEC, LOSSY_JSON, refuseLoss } from "./codec.ts";
 import { isPlainCopy, isSame } from "./same_content.ts";
 import type { JobCodec, JobSchema, SchemaResult } from "./value_types.ts";
 
@@ -61,22 +61,36 @@ export async function checkedData<Data>(
 }
 
 /**
- * The bytes of the schema's output for `data`. The schema gets `data` as it is decoded from
- * `payload`, so a later change to `data` has no effect. @throws {InvalidArgumentError}
+ * The bytes of the schema's output for `data`. The schema gets `data` as it is decoded from its
+ * encoding, which is `taken` if the caller has it. So a later change to `data` has no effect.
+ * @throws {InvalidArgumentError}
  */
 export function outputBytes(
   schema: JobSchema<unknown>,
   codec: JobCodec,
   data: unknown,
-  payload: Uint8Array,
   operation: string,
+  taken?: Uint8Array,
 ): StoredBytes {
+  const unchecked = taken === undefined && codec === JSON_CODEC ? lossyBytes(data) : undefined;
+  const payload = taken ?? unchecked ?? encode(codec, data, operation);
   const write = { standard: schema["~standard"], codec, data, payload, operation };
   const result = parse(write, payload);
-  if ("then" in result) return result.then((settled) => bytesOfResult(write, settled));
-  // Most schemas change nothing. Their output needs neither a second encoding nor a second parse.
-  if (!result.issues && isPlainCopy(data, result.value)) return payload;
-  return bytesOfResult(write, result);
+  // Most schemas change nothing. An output that equals `data` proves that JSON has lost nothing,
+  // and needs neither a second encoding nor a second parse.
+  if (!("then" in result) && !result.issues && isPlainCopy(data, result.value)) return payload;
+  if ("then" in result) result.then(undefined, () => {});
+  if (unchecked !== undefined) refuseLoss(data, operation);
+  return after(result, (settled) => bytesOfResult(write, settled));
+}
+
+/** The JSON of `data`, which is not yet searched for losses; `undefined` if that throws. */
+function lossyBytes(data: unknown): Uint8Array | undefined {
+  try {
+    return encode(LOSSY_JSON, data, "");
+  } catch {
+    return undefined;
+  }
 }
 
 /** One value that is being written. */
@@ -120,6 +134,6 @@ function bytesOfResult(write: Write, result: SchemaResult<unknown>): StoredBytes
   });
 }
 
-function after(parsed: Parsed, next: (result: SchemaResult<unknown>) => Uint8Array): StoredBytes {
+function after(parsed: Parsed, next: (result: SchemaResult<unknown>) => StoredBytes): StoredBytes {
   return "then" in parsed ? parsed.then(next) : next(parsed);
 }

@@ -29,7 +29,8 @@ export class Values<Data> {
 
   /** The bytes to store for `value`. @throws {InvalidArgumentError} */
   bytesOf(value: unknown, operation: string): StoredBytes {
-    return this.applySchema(value, this.encode(value, operation), operation);
+    const { schema, codec } = this;
+    return schema ? outputBytes(schema, codec, value, operation) : encode(codec, value, operation);
   }
 
   /** The first half of `bytesOf`, which takes the content. @throws {InvalidArgumentError} */
@@ -43,7 +44,7 @@ export class Values<Data> {
    */
   applySchema(value: unknown, payload: Uint8Array, operation: string): StoredBytes {
     const { schema, codec } = this;
-    return schema === undefined ? payload : outputBytes(schema, codec, value, payload, operation);
+    return schema === undefined ? payload : outputBytes(schema, codec, value, operation, payload);
   }
 
   /** Decodes and validates a stored value. `where` names its key or offset. Never rejects. */

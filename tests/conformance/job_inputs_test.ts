@@ -6,7 +6,6 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { connectTo, withClient } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
-import { captureWarnings } from "../support/warnings.ts";
 import { RawConnection } from "./raw_client.ts";
 
 const WAIT = { timeoutMs: 30_000 };

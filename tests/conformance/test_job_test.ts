@@ -67,7 +67,7 @@ Deno.test("a test job retries a step as often as its job, before the handler see
   assertEquals(attempts.length, 7);
 });
 
-Deno.test("`retryAfter` runs a failed step again, also if a limiter has called the next", async () => {
+Deno.test("`retryAfter` runs a failed step again, also after a limiter's next call", async () => {
   let runs = 0;
   const result = await testJob(null).run((job) =>
     job.step("a", () => ++runs > 1 || Promise.reject(), { attempts: 1 }).catch(() => {

@@ -29,7 +29,8 @@ export async function handle(
 ): Promise<unknown[]> {
   const step = (name: string) => job.step(name, () => ran(name));
   const reserved = await step("reserve");
-  const paid = await job.step("card", () => Promise.reject(new Declined(ran("card"))))
+  const decline = () => Promise.reject(new Declined(ran("card")));
+  const paid = await job.step("card", decline, { attempts: 1 })
     .catch((error) => error instanceof Declined ? step("invoice") : Promise.reject(error));
   const broken = await job.children("broken", parts, [0], { attempts: 1 })
     .catch(({ message }) => message.includes("the child fails"));

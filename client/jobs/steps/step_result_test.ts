@@ -11,7 +11,7 @@ Deno.test("a step that was stored without marks replays as plain data", () => {
   assertEquals(decodeResult(JSON_CODEC, DATA_FORMS, { name: "a", data }), value);
 });
 
-Deno.test("only a result that a worker of 0.11.0 would misread has a mark that leads nowhere", () => {
+Deno.test("only a result that a worker of 0.11.0 would misread has a guard", () => {
   const firstMarkOf = (value: unknown) => encodeResult(JSON_CODEC, DATA_FORMS, value).marks?.[0];
   assertEquals(firstMarkOf({ n: 1 }), undefined);
   assertEquals(firstMarkOf(new Map([["a", 1]])), ["values"]);

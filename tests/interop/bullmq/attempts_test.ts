@@ -296,3 +296,11 @@ Deno.test("an attempt follows the same rules, whoever runs it", async (test) => 
     }
   }
 });
+
+Deno.test("a result follows BullMQ's rules, under which JSON may empty it", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const job = await client.queue("events").add(null);
+  const stop = CONSUMERS["bullmq"]!(client, "events", () => ({ tags: new Set([1]), mean: NaN }));
+  assertEquals(await job.result().finally(stop), { tags: {}, mean: null });
+});
