@@ -27,14 +27,15 @@ export class TypedCalls<Data> {
     send: (options: Options, payloads: Uint8Array[]) => Promise<Result>,
     key?: string,
   ): Promise<Result> {
-    const payloads = all.map((value) => this.values.encode(value, operation));
-    const checks = payloads.flatMap((payload, at) => {
-      const check = this.values.validate(all[at], payload, operation);
-      // The validator may throw at a later value, before this one is awaited.
-      check?.catch(() => {});
-      return check ?? [];
+    const stored = all.map((value) => {
+      const bytes = this.values.bytesOf(value, operation);
+      // A later value may be refused before this one is awaited.
+      if ("then" in bytes) bytes.catch(() => {});
+      return bytes;
     });
-    const checked = checks.length === 0 ? payloads : Promise.all(checks).then(() => payloads);
+    const checked = stored.some((bytes) => "then" in bytes)
+      ? Promise.all(stored)
+      : stored as Uint8Array[];
     const keys = key === undefined ? null : [key];
     return await this.#entry.inTurn(operation, options, { keys, checked }, send);
   }
