@@ -47,19 +47,18 @@ export function parseTimeOrAge(text: string, nowMs: number): Date | null {
 }
 
 /**
- * Parses `--since`, which also takes times without a zone, because released scripts pass them.
- * @throws {InvalidArgumentError}
+ * Parses `--since`. It also takes a local time that begins with its year, and a time as mail and
+ * `date` write it. @throws {InvalidArgumentError}
  */
 export function readSince(text: string, nowMs: number): Date {
   const time = parseTimeOrAge(text, nowMs);
   if (time !== null) return time;
-  // Released scripts pass 0 for "from the start", and get that.
   if (text === "0") return new Date(0);
-  // `Date.parse` reads "10" and "1.5" as days in 2001.
-  const isNumber = /^[+-]?\d*[.,]?\d*$/.test(text.trim());
-  const isYear = /^\d{4}$/.test(text.trim());
-  const ms = isNumber && !isYear ? NaN : parseTime(text);
+  // `Date.parse` guesses at other forms: "Jan 4" is in 2001, and "4.1.2027" in April.
+  const isZoned = [/\b[a-z]{3}\b.*\b\d{4}\b/i, /\d:\d\d\s([AP]M\s)?(UTC|GMT|[+-]\d{4})/]
+    .every((part) => part.test(text));
+  const ms = isZoned || /^\d{4}([-/.])\d\d?\1\d/.test(text) ? parseTime(text) : NaN;
   if (!Number.isNaN(ms)) return new Date(ms);
-  const advice = isNumber ? "; for an offset, use --from" : "";
+  const advice = /^\d+$/.test(text) ? "; for an offset, use --from" : "";
   return usageError(`--since takes ${TIME_FORMS}, not ${JSON.stringify(text)}${advice}`);
 }

@@ -22,12 +22,15 @@ Deno.test("an age counts back from now, and a time needs a zone", () => {
   }
 });
 
-Deno.test("--since takes times without a zone, but no number other than a year", () => {
-  for (const text of ["2027", "2027-01-04", "2027-01-04 09:00", "2027.01.04", "Jan 4 2027"]) {
+Deno.test("--since takes times without a zone, but no form that would be a guess", () => {
+  for (const text of ["2027-01-04", "2027-01-04 09:00", "2027.01.04", "Jan 4 2027 09:00 UTC"]) {
     assertEquals(readSince(text, NOW_MS), new Date(text));
   }
   assertEquals(readSince("0", NOW_MS), new Date(0));
-  for (const text of ["10", " 10", "-1", "1.5", "12345", "", "2 hours", "1.5h", "10 m"]) {
+  const guesses = ["2027", "4.1.2027", "Jan 4 10:00", "Jan 4 2027"];
+  for (
+    const text of [...guesses, "10", " 10", "-1", "1.5", "12345", "", "2 hours", "1.5h", "10 m"]
+  ) {
     assertThrows(() => readSince(text, NOW_MS), InvalidArgumentError, "--since takes");
   }
 });

@@ -142,6 +142,8 @@ function some<T extends object>(members: T): T | undefined {
 }
 
 function pools(source: Source): ConnectOptions["pools"] {
+  // Upstream's clients read this setting. Publishes keep their order with either value.
+  source.word("FELIX_PUB_SHARDING", { rr: null, hash_stream: null });
   return some(present<NonNullable<ConnectOptions["pools"]>>({
     topology: undefined,
     eager: undefined,
@@ -153,10 +155,6 @@ function pools(source: Source): ConnectOptions["pools"] {
     publish: some(present({
       connections: source.count("FELIX_PUB_CONN_POOL"),
       streamsPerConnection: source.count("FELIX_PUB_STREAMS_PER_CONN"),
-      sharding: source.word("FELIX_PUB_SHARDING", {
-        rr: "roundRobin" as const,
-        hash_stream: "hashStream" as const,
-      }),
       shardStreams: source.count("FELIX_PUB_SHARD_STREAMS", 0),
     })),
     shared: some(present({

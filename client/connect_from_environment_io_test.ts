@@ -60,7 +60,6 @@ Deno.test("every variable maps to its option", () => {
       publish: {
         connections: 6,
         streamsPerConnection: 7,
-        sharding: "roundRobin",
         shardStreams: 0,
       },
       shared: { maxConnections: 9, streamsPerConnection: 10 },

@@ -90,6 +90,8 @@ export interface Grants {
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
   /** Whether `group.read` is granted explicitly on a group. Matches as `allowsGroup` does. */
   readsGroup?(stream: string, group: string): boolean;
+  /** Whether a grant names some of the groups of `stream`, whether or not they exist. */
+  namesGroups?(stream: string): boolean;
   /**
    * The keys of `cache` (`t1/ns/sessions`) on which `action` is granted. Each is a key, or a prefix
    * followed by `*`. Absent: grants cover whole caches.

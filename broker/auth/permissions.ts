@@ -87,6 +87,11 @@ export class TokenGrants implements Grants {
     return this.#allowsGroup(["group.read"], stream, group);
   }
 
+  namesGroups(stream: string): boolean {
+    return ["group.consume", "group.manage", "group.read"]
+      .some((action) => this.#patterns.get(action)?.reachesInto(groupsOf(stream)));
+  }
+
   /** `actions` is the requested action, followed by any broader action that implies it. */
   #allowsGroup(actions: readonly [string, ...string[]], stream: string, group: string): boolean {
     const [action] = actions;

@@ -52,8 +52,7 @@ export function rateLimitStore(
     const { value, remainingMs } = await call((limit) =>
       counters.addWithExpiry(prefix + key, delta, { ttlMs, ...limit })
     );
-    // Throw if the token lacks `cache.read`: the broker then returns the delta instead of the
-    // counter's sum, so the rate limit would never be reached.
+    // A broker of 0.11.0 serves a token without `cache.read`, and returns the delta as the sum.
     if (remainingMs === null) {
       const message = `a rate limit needs the permission cache.read for ${counters.cache} too`;
       throw new InvalidArgumentError({ message, operation: "rateLimitStore" });

@@ -5,12 +5,17 @@ import type { FelixClaim } from "../groups/claim.ts";
 import type { FelixGroup } from "../groups/group_handle.ts";
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import type { FelixClient } from "../client_types.ts";
-import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
+import {
+  ConnectionError,
+  InvalidArgumentError,
+  OutcomeUnknownError,
+  TimeoutError,
+} from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { ABORT_REASON, type Fault, FAULTS, underFault } from "../../tests/scripted/faults.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { type Script, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
 import type { CallOptions } from "../types.ts";
@@ -184,6 +189,31 @@ for (const fault of Object.keys(FAULTS) as Fault[]) {
     assert(wrong.length === 0, wrong.join("\n"));
   });
 }
+
+test("every operation rejects an option that it would ignore, and sends nothing", async () => {
+  let received = 0;
+  const count = () => (received++, false);
+  const memory = new MemoryBroker({ orders: 1 });
+  const added = on("deno.job_add", (stream, { request_id }) => {
+    stream.send({ type: "deno.job_added", request_id, jobs: [{ offset: 0n }] });
+  });
+  const script = {
+    publish: count,
+    message: (...args) => count() || added.message(...args),
+  } as Script;
+  await using broker = await ScriptedBroker.start(script, { memory });
+  await using client = await connectTo(broker);
+  const handles = await handlesOf(client);
+  const before = received;
+  const { read, repeatable, once } = ROWS;
+  const { "claim.extendToTimeout": _, "group.sendRedrive": __, ...writes } = repeatable;
+  for (const [name, run] of Object.entries({ ...read, ...writes, ...once })) {
+    // The call is outside `assertRejects`, because it must not throw.
+    const call = run(handles, { timeout: 5 } as CallOptions, "v");
+    await assertRejects(() => call, InvalidArgumentError, "has no option timeout");
+  }
+  assertEquals(received, before);
+});
 
 test("every method of a handle is a row, or sends no request of its own", async () => {
   const rows = Object.values(ROWS).flatMap(Object.keys);

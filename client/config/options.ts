@@ -35,8 +35,6 @@ export interface PoolOptions {
   readonly publish?: {
     readonly connections?: number;
     readonly streamsPerConnection?: number;
-    /** `hashStream` keeps one stream's publishes in order; `roundRobin` does not. */
-    readonly sharding?: "hashStream" | "roundRobin";
     /** Maximum shards per broker that get a dedicated stream; default 16. */
     readonly shardStreams?: number;
   };

@@ -25,7 +25,6 @@ export interface PoolSettings {
   readonly cacheStreams: number;
   readonly publishConnections: number;
   readonly publishStreams: number;
-  readonly roundRobin: boolean;
   readonly shardStreams: number;
   readonly sharedConnections: number;
   readonly sharedStreams: number;
@@ -114,10 +113,6 @@ function resolvePools(pools: PoolOptions = {}): PoolSettings {
   const { event, cache, publish, shared } = pools;
   const topology = pools.topology ?? (IS_BROWSER ? "shared" : "perWorkload");
   if (topology !== "perWorkload" && topology !== "shared") refuse(`no such topology: ${topology}`);
-  const sharding = publish?.sharding ?? "hashStream";
-  if (sharding !== "hashStream" && sharding !== "roundRobin") {
-    refuse(`no such sharding: ${sharding}`);
-  }
   return {
     shared: topology === "shared",
     eventConnections: count(event?.connections, "pools.event.connections", 8),
@@ -125,7 +120,6 @@ function resolvePools(pools: PoolOptions = {}): PoolSettings {
     cacheStreams: count(cache?.streamsPerConnection, "pools.cache.streamsPerConnection", 4),
     publishConnections: count(publish?.connections, "pools.publish.connections", 4),
     publishStreams: count(publish?.streamsPerConnection, "pools.publish.streamsPerConnection", 2),
-    roundRobin: sharding === "roundRobin",
     shardStreams: count(publish?.shardStreams, "pools.publish.shardStreams", 16, 0),
     sharedConnections: count(
       shared?.maxConnections,
@@ -216,7 +210,6 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
       ackOnCommit: options.publish?.ackOnCommit ?? false,
       publishers: options.publishers ?? false,
       times: options.times ?? false,
-      roundRobin: options.pools?.publish?.sharding === "roundRobin",
     }),
     subscribe: { ...options.subscribe, resumeDeadlineMs: resumeDeadlineOf(options) },
     transport,

@@ -1,27 +1,42 @@
-// Unknown options warn once and name the nearest known one (spec/client.md §16).
+// Options that a call would ignore are refused, with what to write instead (spec/client.md §16).
 
-import { assertEquals } from "@std/assert";
-import { connectTo } from "../testing/fixture.ts";
-import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
-import { test } from "../../tests/scripted/virtual_time.ts";
+import { assertEquals, assertThrows } from "@std/assert";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { ADD, CONNECT, PUT } from "./known_options.ts";
+import { checkOptions } from "./option_names.ts";
 
-test("an unknown option warns once, and the call succeeds", async () => {
-  const memory = new MemoryBroker();
-  memory.caches.set("c", new Map());
-  memory.streams.set("s", [{ records: [], oldest: 0, subscribers: new Set() }]);
-  await using broker = await ScriptedBroker.start({}, { memory });
-  const warnings: string[] = [];
-  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
-  await using client = await connectTo(broker, { logger, reconnect: { attemps: 1 } as object });
-  for (const options of [{ ttl: 1 }, { ttl: 2 }, { ttlMs: 1 }]) {
-    await client.cache("c").put("k", "v", options as object);
+Deno.test("an unknown option, or one of the wrong type, is refused with advice", () => {
+  for (
+    const [operation, options, known, message] of [
+      ["cache.put", { ttl: 1 }, PUT, "cache.put has no option ttl; did you mean ttlMs?"],
+      ["cache.put", { EX: 1 }, PUT, "did you mean ttlMs?"],
+      ["cache.put", { toString: 1 }, PUT, "has no option toString"],
+      ["cache.put", { zz: 1 }, PUT, "its options are signal, timeoutMs, idempotentRetry, ttlMs"],
+      ["cache.put", 5, PUT, "a number in place of its options; pass an object, such as { ttlMs"],
+      ["cache.put", { idempotentRetry: "no" }, PUT, "a boolean as idempotentRetry, not a string"],
+      ["queue.add", { jobId: 1 }, ADD, "did you mean id?"],
+      ["queue.add", { recipient: "ada" }, ADD, "The job's data comes first"],
+      [
+        "connect",
+        { reconnect: { attemps: 1 } },
+        CONNECT,
+        "reconnect.attemps; did you mean attempts",
+      ],
+      ["connect", { reconnect: true }, CONNECT, "needs an object as reconnect, not a boolean"],
+    ] as const
+  ) {
+    assertThrows(
+      () => checkOptions<object>(operation, options as object, known),
+      InvalidArgumentError,
+      message,
+    );
   }
-  await client.stream("s").publish("x", { zzzzzz: 1 } as object);
-  await using _subscription = await client.stream("s").subscribe({ start: "earliest" });
-  assertEquals(warnings, [
-    "connect ignores the unknown option reconnect.attemps; did you mean attempts?",
-    "cache.put ignores the unknown option ttl; did you mean ttlMs?",
-    "publish ignores the unknown option zzzzzz",
-  ]);
+});
+
+Deno.test("no options, and options that are undefined, are accepted", () => {
+  for (const options of [undefined, null, false]) {
+    assertEquals(checkOptions<unknown>("cache.put", options, PUT), {});
+  }
+  const unset = { ttl: undefined, idempotentRetry: null };
+  assertEquals(checkOptions<object>("cache.put", unset, PUT), unset);
 });

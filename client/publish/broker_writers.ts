@@ -54,8 +54,8 @@ export class BrokerWriters {
    * The stream for one shard's publish queue. @throws {FelixError} no stream could be opened
    */
   async writerFor(queue: PublishQueue): Promise<PublishWriter> {
-    const { roundRobin, shardStreams, publishStreams } = this.#pools;
-    const own = !roundRobin && queue.shard !== null &&
+    const { shardStreams, publishStreams } = this.#pools;
+    const own = queue.shard !== null &&
       (this.#ofShard.has(queue) || this.#ofShard.size < shardStreams);
     if (own) {
       return await this.#of(this.#ofShard, queue, () => this.#broker.pool("publish").acquire());
@@ -72,9 +72,9 @@ export class BrokerWriters {
   }
 
   #pooledIndex(queue: PublishQueue): number {
-    const { publishConnections, publishStreams, roundRobin } = this.#pools;
+    const { publishConnections, publishStreams } = this.#pools;
     const total = publishConnections * publishStreams;
-    return (roundRobin ? queue.turn : hashText(queue.scope.resource, this.#seed)) % total;
+    return hashText(queue.scope.resource, this.#seed) % total;
   }
 
   async #of<K>(

@@ -6,7 +6,7 @@ import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
-import { connectTo, until } from "../testing/fixture.ts";
+import { connectTo } from "../testing/fixture.ts";
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const codeOf = (call: Promise<unknown>) => call.then(() => "ok", (error) => error.code);
@@ -131,12 +131,4 @@ test("after a lost connection, publishes do not wait for the first answer", asyn
     client.stream("orders").publish(text, { timeoutMs: 1900 })
   );
   await Promise.all(calls);
-});
-
-test("a round-robin client asks for no fences", async () => {
-  await using broker = await ScriptedBroker.start();
-  await using client = await connectTo(broker, { pools: { publish: { sharding: "roundRobin" } } });
-  await client.stream("orders").publish("x");
-  await until(() => broker.auths.length > 0);
-  assertEquals(broker.auths[0]!.deno_features! & DENO_FEATURE_PUBLISH_FENCES, 0);
 });

@@ -44,8 +44,6 @@ export class PublishQueue implements CallQueue {
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Index of the publish stream to use when publishes go round robin. */
-  readonly turn: number;
   viaOwner = false;
   /** Never negative. All these frames went to one writer (C6). */
   inFlight = 0;
@@ -77,11 +75,10 @@ export class PublishQueue implements CallQueue {
   #stopTimer: (() => void) | null = null;
 
   /** Creates a shard's queue, which has no stream to send on yet. */
-  constructor(host: QueueHost, scope: PublishScope, shard: number | null, turn: number) {
+  constructor(host: QueueHost, scope: PublishScope, shard: number | null) {
     this.#host = host;
     this.scope = scope;
     this.shard = shard;
-    this.turn = turn;
   }
 
   get isProbing(): boolean {

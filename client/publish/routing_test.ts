@@ -150,23 +150,6 @@ test("shards beyond the `shardStreams` limit share pooled transport streams", as
   assertEquals(used.size, 3, "two of their own and one for all others");
 });
 
-test("`roundRobin` spreads publishes over all pooled transport streams", async () => {
-  const streams = new Set<BrokerStream>();
-  await using broker = await ScriptedBroker.start({
-    publish(stream) {
-      streams.add(stream);
-      return false;
-    },
-  });
-  const publish = { sharding: "roundRobin", connections: 2, streamsPerConnection: 3 } as const;
-  await using client = await connectTo(broker, { pools: { publish } });
-  const orders = client.stream("orders");
-  await Promise.all(Array.from({ length: 12 }, (_, n) => orders.publish(String(n))));
-  assertEquals(streams.size, 6);
-  assertEquals(broker.connections.length, 2);
-  assertEquals(broker.memory.shard("orders").records.length, 12);
-});
-
 test("if a broker has no per-stream limit, unacked publishes share one limit", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];

@@ -19,7 +19,7 @@ export class StreamScope<Call, Queue> {
   readonly starting: Deque<Call> = new Deque();
   /** Set once a broker could not store this stream's headers; stops the trace context header. */
   refusedHeaders = false;
-  readonly #queues = new Map<number, Queue>();
+  readonly #queues = new Map<number | null, Queue>();
 
   constructor(tenant: string, route: Route) {
     this.tenant = tenant;
@@ -32,14 +32,10 @@ export class StreamScope<Call, Queue> {
     this.route = route;
   }
 
-  /**
-   * Returns the publish queue for `shard`, which is `null` if the shard is unknown. With round
-   * robin, each `turn` (stream index) has its own queue; otherwise `turn` is 0.
-   */
-  queue(shard: number | null, turn: number, make: () => Queue): Queue {
-    const key = turn * 2 ** 32 + (shard ?? -1) + 1;
-    let queue = this.#queues.get(key);
-    if (queue === undefined) this.#queues.set(key, queue = make());
+  /** Returns the publish queue for `shard`, which is `null` if the shard is unknown. */
+  queue(shard: number | null, make: () => Queue): Queue {
+    let queue = this.#queues.get(shard);
+    if (queue === undefined) this.#queues.set(shard, queue = make());
     return queue;
   }
 

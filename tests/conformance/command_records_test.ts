@@ -113,8 +113,8 @@ async function savedByEditors({ felix }: Setting): Promise<void> {
   assertEquals(await printed(felix, "stream read edited"), "ü\nb\nü\nb\n");
   assertEquals(await printed(felix, "stream read edited --subject s.*"), "b\nb\n");
   assertEquals(await printed(felix, "pub edited --records"), "published 0 records\n");
-  const tombstone = await felix("pub edited --records", '{"payload":"","is_null":true}');
-  assertMatch(tombstone.err, /^warning: stored 1 record without producer_time and is_null/);
+  const tombstone = await refusal(felix, "pub edited --records", '{"payload":"","is_null":true}');
+  assertStringIncludes(tombstone, "del(.producer_time, .is_null)");
 }
 
 async function badLines({ client, felix }: Setting): Promise<void> {
@@ -213,14 +213,8 @@ async function outage({ broker, felix }: Setting): Promise<void> {
   assertEquals(await printed(felix, "stream read resumed"), "a\nb\n");
 }
 
-async function warning(felix: ConnectedFelix, line: string, input?: Input): Promise<string> {
-  const { code, err } = await felix(line, input);
-  assertEquals(code, 0, `${line}: ${err}`);
-  return err;
-}
-
 async function guessedTime({ felix }: Setting): Promise<void> {
-  assertMatch(await warning(felix, "stream read warned --since Jan/4"), /is read as 2001-01-0/);
+  assertStringIncludes(await refusal(felix, "stream read warned --since Jan/4"), "with a zone");
   await printed(felix, "stream read warned --since 2027-01-04T09:00");
   await printed(felix, "stream read warned --since 2027-01-04");
   const zoned = ["Mon, 04 Jan 2027 10:00:00 +0000", "Mon Jan  4 10:00:00 AM UTC 2027"];
@@ -232,7 +226,8 @@ async function guessedTime({ felix }: Setting): Promise<void> {
 async function foreignLines({ felix }: Setting): Promise<void> {
   const line = "pub warned --records";
   const kcat = '{"topic":"t","key":"k","offset":1,"payload":"a"}';
-  assertStringIncludes(await warning(felix, line, kcat), 'ignored the members ["topic","key"]');
+  assertStringIncludes(await refusal(felix, line, kcat), '["topic","key"] cannot be stored');
+  assertEquals(await printed(felix, "stream read warned"), "");
   for (const text of ['{\n"payload": "a"\n}', '[{"payload":"a"}]']) {
     assertStringIncludes(await refusal(felix, line, text), "jq -c");
   }
@@ -245,18 +240,27 @@ async function foreignLines({ felix }: Setting): Promise<void> {
 async function otherShards({ client, felix }: Setting): Promise<void> {
   for (let at = 0; at < 20; at++) await client.stream("three").publish("a", { subject: `s.${at}` });
   const lines = await printed(felix, "stream read three --json");
-  assertStringIncludes(await warning(felix, "pub four --records", lines), "no shard above 2");
+  assertStringIncludes(await refusal(felix, "pub four --records", lines), "--keep-shards");
   const routed = '{"shard":1,"payload":"published with a routing key"}';
-  const both = `{"shard":0,"payload":"a"}\n${routed}`;
-  assertStringIncludes(await warning(felix, "pub four --records", both), "no shard above 1");
-  await printed(felix, "pub four --records", routed);
+  assertStringIncludes(await refusal(felix, "pub four --records", routed), "to shard 0");
+  await printed(felix, "pub four --records --keep-shards", routed);
+  assertStringIncludes(await refusal(felix, "pub four --keep-shards x"), "needs --records");
+  await printed(felix, "pub four --records", lines.replaceAll(/"shard":\d,/g, ""));
+  const four = client.stream("four");
+  for (let at = 0; at < 20; at++) {
+    // A page of one subject is refused if the subject has records in another shard.
+    assert((await four.read({ subjects: [`s.${at}`] })).records.length > 0);
+  }
   await printed(felix, "pub three --records", lines);
   await printed(felix, "pub three --records", lines.split("\n")[0]);
 }
 
 async function mistypedGroup({ client, felix }: Setting): Promise<void> {
   const seek = "group seek warned biling earliest --yes";
-  assertStringIncludes(await warning(felix, seek), "felix group delete warned biling");
+  const { code, err } = await felix(seek);
+  assertEquals([code, await client.stream("warned").groups()], [5, []]);
+  assertStringIncludes(err, "felix group create");
+  await printed(felix, "group create warned biling");
   await printed(felix, seek);
   await printed(felix, "group create three begun --shard 0");
   await printed(felix, "group seek three begun latest --shard 1");
@@ -277,10 +281,10 @@ Deno.test("commands on records", async (test) => {
     "an import stores the lines before a bad one, and names it": badLines,
     "an import that the broker refuses keeps its exit code": refusedImport,
     "an import stores while it reads, and takes the longest lines": largeInput,
-    "--since says how it has read a time of another form": guessedTime,
-    "an import names the members that it ignores, and the formats that it refuses": foreignLines,
-    "an import warns if its source had fewer shards": otherShards,
-    "a seek says that it has started a group": mistypedGroup,
+    "--since refuses a time that it would have to guess": guessedTime,
+    "an import refuses members that it would lose, and other formats": foreignLines,
+    "an import refuses a line whose subject belongs in another shard": otherShards,
+    "a seek refuses a group that does not exist": mistypedGroup,
     "group show has the age of the oldest unfinished record, if it may read": oldestUnfinished,
   };
   for (const [name, step] of Object.entries(steps)) {

@@ -1,4 +1,4 @@
-// What a beginner's mistakes print (spec/client.md §16): none is silent, and each says what to do.
+// What a beginner's mistakes cause (spec/client.md §16): none is silent, and each says what to do.
 
 import { connect, type FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
@@ -22,7 +22,7 @@ function withWarnings(run: (client: FelixClient, warnings: string[]) => Promise<
 const wrong = (value: unknown) => value as never;
 
 testsOnOneBroker("first mistakes", { durable: true }, {
-  "a value in place of options warns, and the call runs": withWarnings(async (client, warnings) => {
+  "a value in place of options is refused": withWarnings(async (client) => {
     const [stream, queue] = [client.stream("events"), client.queue("events")];
     const [cache, five] = [client.cache("sessions"), wrong(5)];
     await using events = await stream.subscribe();
@@ -36,7 +36,7 @@ testsOnOneBroker("first mistakes", { durable: true }, {
       group: () => stream.group("g", five),
       "queue.add": () => queue.add(1, five),
       "queue.counts": () => queue.counts(five),
-      "group.deadLetters": () => queue.retryDead(five),
+      "queue.retryDead": () => queue.retryDead(five),
       "queue.schedules": () => queue.schedules(five),
       "queue.unschedule": () => queue.unschedule("none", five),
       "queue.settings": () => queue.settings(five),
@@ -45,36 +45,40 @@ testsOnOneBroker("first mistakes", { durable: true }, {
       "job.cancel": () => job.cancel(five),
       "job.follow": () => Array.fromAsync(job.follow(five)),
       "claim.complete": async () => (await queue.claim())[0]!.complete(1, five),
+      namespace: () => client.namespace("other").cache("sessions", five),
+      close: () => client.close(five),
       "queue.work": () => queue.work(() => {}, five).stop(),
       "queue.workBatch": () => queue.workBatch(() => {}, five).stop(),
     };
     for (const [name, call] of Object.entries(calls)) {
-      await call();
-      const said = warnings.splice(0).map((text) => text.split(";")[0]);
-      assertEquals(said, [`${name} ignores a number in place of its options`]);
+      const text = `${name} got a number in place of its options`;
+      await assertRejects(async () => await call(), InvalidArgumentError, text);
     }
   }),
 
-  "a warning names the type, once": withWarnings(async (client, warnings) => {
-    const queue = client.queue("events");
-    for (let round = 0; round < 2; round++) {
-      await using _events = await client.stream("events").subscribe(wrong(() => {}));
-      const job = await queue.add(1, wrong(new Date()));
-      await job.cancel({ force: wrong("false") });
-      await queue.work(() => {}, { onError: wrong("log"), retry: wrong(3) }).stop();
-      await client.cache("sessions").getMany(wrong("key"));
-      await queue.counts(wrong(false));
+  "a refusal names the type": withWarnings(async (client) => {
+    const [queue, stream] = [client.queue("events"), client.stream("events")];
+    const ordered = stream.group("g", { ordered: true });
+    const refused: Record<string, () => unknown> = {
+      "read its result with `for await`": () => stream.subscribe(wrong(() => {})),
+      "a Date in place of its options": () => queue.add(1, wrong(new Date())),
+      "a boolean as force, not a string": () => queue.job("a").cancel({ force: wrong("false") }),
+      "a function as onError, not a string": () => queue.work(() => {}, { onError: wrong("log") }),
+      "an object as retry, not a number": () => queue.work(() => {}, { retry: wrong(3) }),
+      "an array of keys, not a string": () => client.cache("sessions").getMany(wrong("key")),
+      "timeoutMs must be a number above 0": () => ordered.consume(() => {}, { timeoutMs: 0 }),
+      "remove lingerMs": () => ordered.consumeBatch(() => {}, { lingerMs: 5 }),
+      "did you mean subject?": () => stream.publishBatch([wrong({ payload: "", subjct: "a" })]),
+      "takes no delayMs in a record": () =>
+        stream.batcher().add(wrong({ payload: "", delayMs: 1 })),
+      "give each record its key": () => stream.publishMany(["a"], wrong({ key: "k" })),
+    };
+    for (const [text, call] of Object.entries(refused)) {
+      await assertRejects(async () => await call(), InvalidArgumentError, text);
     }
-    assertEquals(warnings, [
-      "subscribe ignores a function in place of its options; it takes no callback, so read its " +
-      "result with `for await`",
-      "queue.add ignores a Date in place of its options; pass an object, such as " +
-      "{ delayMs: 60_000 }",
-      "job.cancel needs a boolean as force, not a string",
-      "queue.work needs a function as onError, not a string",
-      "queue.work ignores a number in place of the option retry; pass an object",
-      "cache.getMany needs an array of keys, not a string",
-    ]);
+    assertEquals((await queue.counts(wrong(false))).waiting, 0);
+    await stream.publish("read");
+    await stream.publishBatch((await stream.read()).records);
   }),
 
   "what could never work is refused": withWarnings(async (client) => {

@@ -1,6 +1,6 @@
 // `withLock` and `tryLock` with two clients of one broker (spec/client.md §9.1).
 
-import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { CacheHandle, FelixClient, LockContext, LockOptions } from "@felix/client";
 import {
   AuthError,
@@ -273,20 +273,32 @@ Deno.test("locks", async (test) => {
     await assertRejects(() => client.cache("wide").withLock("bob:1", unused), AuthError);
   });
 
-  await test.step("invalid arguments are refused, and unknown options reported", async () => {
+  await test.step("invalid arguments and unknown options are refused", async () => {
     const invalid = [{ leaseMs: 99 }, { leaseMs: NaN }, { leaseMs: Infinity }, { timeoutMs: 0 }];
     for (const options of invalid) {
       await assertRejects(() => a.withLock("x", unused, options), InvalidArgumentError);
     }
     await assertRejects(() => a.tryLock(undefined as never), InvalidArgumentError);
     await assertRejects(() => a.withLock("x", {} as never), InvalidArgumentError);
-    const warnings: string[] = [];
-    const ignore = () => {};
-    const warn = (message: string) => void warnings.push(message);
-    const logger = { debug: ignore, info: ignore, error: ignore, warn };
-    await using client = await connectTo(broker, { logger });
-    await client.cache("wide").withLock("x", ignore, { lease: 1 } as LockOptions);
-    assertStringIncludes(warnings.join(), "cache.withLock ignores the unknown option lease");
+    const misspelled = { lease: 1 } as LockOptions;
+    await assertRejects(() => a.withLock("x", unused, misspelled), InvalidArgumentError, "leaseMs");
+  });
+
+  await test.step("listings, watches and mirrors leave out the entries of locks", async () => {
+    const prefix = "shown";
+    await using _lock = await a.tryLock(prefix);
+    await a.put(prefix, "v");
+    await using watch = await a.watch({ prefix, retained: true });
+    await using mirror = await a.mirror({ prefix });
+    await mirror.ready;
+    assertEquals([(await a.keys({ prefix })).keys, mirror.size], [[prefix], 1]);
+    await a.delete(prefix);
+    for await (const item of watch) {
+      if (item.type !== "change") continue;
+      assertEquals(item.key, prefix);
+      if (item.value === null) break;
+    }
+    assertEquals((await a.keys({ prefix: `${prefix}\u001f` })).keys.length, 1);
   });
 });
 

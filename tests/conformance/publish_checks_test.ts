@@ -2,11 +2,11 @@
 // spec/client.md §5.10).
 
 import type { PublishOptions, PublishResult, StreamHandle } from "@felix/client";
-import { assertEquals, assertLess } from "@std/assert";
+import { InvalidArgumentError } from "@felix/client/errors";
+import { assertEquals, assertLess, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { DevBroker } from "../support/servers.ts";
-import { captureWarnings } from "../support/warnings.ts";
 
 const dedupeMs = 600_000;
 const placeOf = ({ offset, duplicate }: PublishResult) => `${offset}${duplicate ? " again" : ""}`;
@@ -57,13 +57,22 @@ testsOnOneBroker("checked publishes", { durable: true }, {
     assertLess(await appends() - before, 100);
   },
 
-  "a condition in a record causes a warning": async (broker, namespace) => {
-    using warnings = captureWarnings(/ignores ifUnchanged/);
+  "a condition in a record is refused": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const events = client.stream("events");
     const record = { payload: "", ifUnchanged: await unchanged(events, "a") };
-    await events.publishMany([record]);
-    assertEquals(warnings.texts.length, 1);
+    await assertRejects(() => events.publishMany(["a", record]), InvalidArgumentError, "an option");
+    assertEquals((await events.read()).records, []);
+  },
+
+  "an id deduplicates by itself": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    const events = client.stream("events");
+    for (const expected of ["0", "0 again"]) {
+      assertEquals(await outcomeOf(events.publish("a", { id: 17 })), expected);
+    }
+    const spread = () => events.publish("a", { id: 18, spread: true });
+    await assertRejects(spread, InvalidArgumentError, "id cannot be combined with spread");
   },
 
   "an id is no job's id": async (broker, namespace) => {
@@ -78,12 +87,13 @@ testsOnOneBroker("checked publishes", { durable: true }, {
     assertEquals(await first.promise, ["0@0", undefined]);
   },
 
-  "publishMany skips each duplicate, only with dedupeMs": async (broker, namespace) => {
+  "publishMany skips each duplicate, and needs dedupeMs for ids": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
     const events = client.stream("events");
     const send = async (ids: number[], options = {}) =>
       placesOf(await events.publishMany(ids.map((id) => ({ id, payload: "" })), options));
-    assertEquals(await send([1, 1]), ["0", "1"]);
+    await assertRejects(() => send([1, 1]), InvalidArgumentError, "pass dedupeMs");
+    await events.publishBatch(["", ""]);
     assertEquals(await send([1, 2], { dedupeMs }), ["2", "3"]);
     assertEquals(await send([2, 3, 3, 4], { dedupeMs }), ["3 again", "4", "4 again", "5"]);
     assertEquals(await send([1], { dedupeMs }), ["2 again"]);

@@ -1,7 +1,12 @@
 // Streams and caches with a schema or a codec (spec/client.md §21).
 
 import { assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
-import { FelixError, InvalidArgumentError, OffsetMismatchError } from "@felix/client/errors";
+import {
+  FelixError,
+  InvalidArgumentError,
+  OffsetMismatchError,
+  TimeoutError,
+} from "@felix/client/errors";
 import type { FelixClient, JobSchema } from "@felix/client";
 import { z } from "zod";
 import { connectTo } from "../support/dev_client.ts";
@@ -345,22 +350,23 @@ testInMemory("adds that share a key keep their order, and others do not wait", a
   assertEquals(records.map((record) => record.json()), [5, 6, 1, 2, 3, 4]);
 });
 
-Deno.test("a validation that does not end fails no later add, and loses its turn", async () => {
-  using warnings = captureWarnings(/schema took over/);
+Deno.test("a validation that does not end times out, and no job of its key overtakes it", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const queue = client.queue("events", {
     schema: z.number().refine(async (n) => n > 0 || await promise),
   });
-  const slow = queue.add(0, { key: "k" });
+  const slow = assertRejects(() => queue.add(0, { key: "k", timeoutMs: 3000 }), TimeoutError);
   await assertRejects(() => queue.add(9, { key: "k", signal: AbortSignal.abort() }));
-  await Promise.all([queue.add(1, { key: "k", timeoutMs: 1900 }), queue.add(2, { key: "k" })]);
-  await queue.add(3, { key: "k" });
+  const later = [queue.add(2, { key: "k" }), queue.add(3, { key: "k" })];
+  await assertRejects(() => queue.add(8, { key: "k", timeoutMs: 2500 }), TimeoutError);
+  await queue.add(1, { key: "other" });
+  await Promise.all([slow, ...later]);
   resolve(true);
-  await slow;
+  await queue.add(4, { key: "k" });
   const { records } = await client.stream("events").read();
-  assertEquals([records.map((record) => record.json()), warnings.texts.length], [[1, 2, 3, 0], 1]);
+  assertEquals(records.map((record) => record.json()), [1, 2, 3, 4]);
 });
 
 Deno.test("workers start no job while close waits for a validation", async () => {

@@ -6,6 +6,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { captureWarnings, DEAD } from "../support/warnings.ts";
+import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
 const EVENTS = "t1/default/events";
 
@@ -62,4 +63,31 @@ Deno.test("group.read can be limited to one group, and stream.read shows no grou
   const token = await broker.mintToken([`stream.read:stream:${EVENTS}`]);
   await using reader = await connectTo(broker, { token });
   await assertRejects(() => reader.group("events", "other").describe(), AuthError, lacks);
+});
+
+Deno.test("a token for one group learns which shards are served, before the group exists", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using connection = await RawConnection.connect(broker);
+  const shardsFor = async (permission: string) => {
+    const stream = await connection.stream(FULL_OFFER, await broker.mintToken([permission]));
+    const body = { tenant_id: "t1", namespace: "default", stream: "events", with_shards: true };
+    const answer = await stream.ask({ type: "extension", name: "groups", request_id: 1, body });
+    return (answer["body"] as { shards?: unknown[] }).shards?.length;
+  };
+  assertEquals(await shardsFor(`group.read:group:${EVENTS}/mine`), 1);
+  assertEquals(await shardsFor(`stream.publish:stream:${EVENTS}`), undefined);
+});
+
+Deno.test("without cache.read, an add that wants its sum is refused before it counts", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using owner = await connectTo(broker);
+  const token = await broker.mintToken(["cache.write:cache:t1/default/sessions"]);
+  await using writer = await connectTo(broker, { token });
+  const counters = writer.counters("sessions");
+  for (const options of [{}, { ttlMs: 60_000 }]) {
+    await assertRejects(() => counters.add("n", 5, options), AuthError, "sum: false");
+    await assertRejects(() => counters.addWithExpiry("n", 5, options), AuthError, "cache.read");
+    assertEquals(await counters.add("n", 1, { ...options, sum: false }), null);
+  }
+  assertEquals(await owner.counters("sessions").get("n"), 2n);
 });

@@ -176,6 +176,8 @@ export interface CounterAddMessage extends InKeyOrder, WithRequestId {
   readonly type: "counter_add";
   /** The amount to add. */
   readonly delta: bigint;
+  /** Refuse the add if the client may not read the sum. This implementation only. */
+  readonly needs_sum?: boolean;
 }
 
 /** Reads a counter. */
@@ -190,6 +192,8 @@ export interface CounterAddExpiringMessage extends InKeyOrder, WithRequestId {
   readonly type: "deno.counter_add_expiring";
   /** The amount to add. */
   readonly delta: bigint;
+  /** Refuse the add if the client may not read the sum. This implementation only. */
+  readonly needs_sum?: boolean;
   /** Time to live in milliseconds; absent: no expiry is set. */
   readonly ttl_ms?: bigint;
 }

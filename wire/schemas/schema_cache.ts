@@ -136,6 +136,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("delta", I64),
     required("request_id", U64),
     optional("follows", U64),
+    optional("needs_sum", BOOL),
   ),
   message(
     "counter_get",
@@ -162,6 +163,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     optional("ttl_ms", U64),
     required("request_id", U64),
     optional("follows", U64),
+    optional("needs_sum", BOOL),
   ),
   message(
     "deno.counter_delete",

@@ -29,12 +29,20 @@ const add = route({
   summary: "Add to a counter",
   withoutKey: "use a cache entry with If-Match instead",
   query: query({}),
-  body: z.strictObject({ delta: z.int().default(1), ttlMs: z.int().min(1).optional() })
-    .meta({ title: "CounterChange" }),
-  responses: { 200: ["Its new value", VALUE] },
-  async handle({ felix, params, body: { delta, ttlMs } }) {
+  body: z.strictObject({
+    delta: z.int().default(1),
+    ttlMs: z.int().min(1).optional(),
+    sum: z.boolean().optional().describe("With `false`, the add needs no `cache.read`."),
+  }).meta({ title: "CounterChange" }),
+  responses: { 200: ["Its new value", VALUE], 204: ["It has changed; `sum` was false", null] },
+  async handle({ felix, params, body: { delta, ttlMs, sum } }) {
     const options = ttlMs === undefined ? {} : { ttlMs };
-    const value = await felix.counters(params["cache"]!).add(params["key"]!, delta, options);
+    const counters = felix.counters(params["cache"]!);
+    if (sum === false) {
+      await counters.add(params["key"]!, delta, { ...options, sum });
+      return NO_CONTENT;
+    }
+    const value = await counters.add(params["key"]!, delta, options);
     return json(200, { value });
   },
 });

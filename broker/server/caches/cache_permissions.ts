@@ -38,6 +38,19 @@ export function cacheForbidden(client: ClientInfo, action: string, cache: NamedC
   );
 }
 
+/** The refusal of an add whose client wants the sum, and may not read it. */
+export function sumForbidden(
+  client: ClientInfo,
+  { tenant_id: tenant, namespace, cache: name }: Record<
+    "tenant_id" | "namespace" | "cache",
+    string
+  >,
+): Refusal {
+  const refusal = cacheForbidden(client, "cache.read", { tenant, namespace, name });
+  const advice = "nothing was added; to add without reading the sum, pass sum: false or --no-sum";
+  return { ...refusal, message: `${refusal.message}; ${advice}` };
+}
+
 export function coversKey(permissions: KeyPermissions, key: string): boolean {
   return permissions === true || permissions.includes(key) || coversPrefix(permissions, key);
 }

@@ -39,7 +39,7 @@ export async function listGroups(
   );
   const isMore = page.length < sorted.length;
   const mayRead = page.length > 0 || client.grants.allows("stream.subscribe", `stream:${scope}`) ||
-    client.grants.readsGroup?.(scope, "*") === true;
+    mayReadGroup(client.grants, scope, "*") || client.grants.namesGroups?.(scope) === true;
   const sendsShards = with_shards === true && mayRead;
   return {
     groups: entries,
