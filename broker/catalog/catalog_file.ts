@@ -11,12 +11,22 @@ export interface KafkaSettings {
   readonly kafka_configs?: Readonly<Record<string, string>> | null | undefined;
 }
 
+/** The retention that the creator of a queue named; `null` asks for no limit. */
+export interface JobRetention {
+  readonly retention_ms?: number | null | undefined;
+  readonly dead_retention_ms?: number | null | undefined;
+}
+
 export interface ListedStream extends StreamDefinition {
   /** Retention per shard of a durable stream; the broker's default fills in absent limits. */
   readonly retention?: RetentionPolicy;
   /** Whether the cleanup policy is `compact`. Such a stream is exempt from retention. */
   readonly isCompact?: boolean;
   readonly kafka?: KafkaSettings;
+  /** Set only for a stream that was created as a queue. */
+  readonly jobRetention?: JobRetention;
+  /** Whether the stream is known to have the settings with which it was created. */
+  readonly isAsCreated?: boolean;
 }
 
 /** The value of `max_age_seconds` or `max_size_bytes` that lifts the broker's default limit. */

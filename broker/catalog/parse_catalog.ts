@@ -28,6 +28,12 @@ export const KAFKA_FIELDS = {
   kafka_configs: z.record(z.string(), z.string("must be text"), "must be a map").nullish(),
 };
 
+const AsCreated = z.boolean("must be true or false").nullish();
+const Time = z.int("must be a whole number, 1 or more").min(1).nullish();
+
+/** The schema of a stream's `JobRetention`. */
+export const JOB_RETENTION = mapOf({ retention_ms: Time, dead_retention_ms: Time });
+
 const Stream = mapOf({
   name: Name,
   shards: Shards.nullish(),
@@ -36,9 +42,17 @@ const Stream = mapOf({
   retention: mapOf({ max_size_bytes: Bound, max_age_seconds: Bound }).nullish(),
   cleanup_policy: z.enum(["compact"], "must be compact").nullish(),
   ...KAFKA_FIELDS,
+  job_retention: JOB_RETENTION.nullish(),
+  as_created: AsCreated,
   creation: Creation,
 });
-const Cache = mapOf({ name: Name, shards: Shards.nullish(), max_bytes: Bound, creation: Creation });
+const Cache = mapOf({
+  name: Name,
+  shards: Shards.nullish(),
+  max_bytes: Bound,
+  as_created: AsCreated,
+  creation: Creation,
+});
 const Namespace = mapOf({
   name: Name.refine((name) => !isHiddenNamespace(name), "is reserved"),
   streams: listOf(Stream, "name"),
@@ -79,15 +93,18 @@ export function catalogOf(document: unknown, hasStorage = false): CatalogFile {
           retention: retention ? retentionPolicy(retention) : {},
           ...cleanup_policy === "compact" && { isCompact: true },
           ...kafka && { kafka },
+          ...stream.job_retention && { jobRetention: stream.job_retention },
+          ...stream.as_created && { isAsCreated: true },
           ...creation && { creation },
         });
       }
-      for (const { name, shards, max_bytes: maxBytes, creation } of namespace.caches) {
+      for (const { name, shards, max_bytes: maxBytes, as_created, creation } of namespace.caches) {
         caches.push({
           ...scope,
           cache: name,
           shards: shards ?? 1,
           ...maxBytes && { maxBytes },
+          ...as_created && { isAsCreated: true },
           ...creation && { creation },
         });
       }

@@ -7,7 +7,7 @@ import { notOnData, splitFilter, splitSubjects } from "@felix/service/internal";
 import { checkJson, mergeStreamChanges } from "@felix/service/internal";
 import * as z from "zod";
 import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
-import { KAFKA_FIELDS } from "../catalog/parse_catalog.ts";
+import { JOB_RETENTION, KAFKA_FIELDS } from "../catalog/parse_catalog.ts";
 import { namespaceIn } from "./dev_catalog.ts";
 import type { DevCatalog, Entry, Kind, Scope } from "./dev_catalog.ts";
 import type { DevelopmentTokenRequest } from "./development_token.ts";
@@ -41,6 +41,7 @@ const Settings = z.object({
   replication_factor: z.int().min(1).max(9).default(1),
 });
 const CacheLimit = z.object({ max_bytes: z.int().min(1).nullable().optional() });
+const Use = z.object({ kind: z.string().optional(), job_retention: JOB_RETENTION.default({}) });
 const Kafka = z.object(KAFKA_FIELDS);
 const Changes = Kafka.extend({
   retention_changes: z.object({ max_age_seconds: Limit, max_size_bytes: Limit }).partial(),
@@ -247,10 +248,15 @@ class ResourceList {
       this.#warnings.push("dev runs with --memory: the stream is not durable and has no queues");
     }
     if (existing === undefined) {
-      await this.#replace(name, { ...entry, creation: Date.now() });
-      return this.#respond(entry, 201);
+      const { kind, job_retention } = Use.parse(body);
+      const isQueue = kind === "Queue" && entry.durable === true;
+      const created = { ...entry, ...isQueue && { job_retention }, as_created: true };
+      await this.#replace(name, { ...created, creation: Date.now() });
+      return this.#respond(created, 201);
     }
-    if (JSON.stringify(this.#body(existing)) !== JSON.stringify(this.#body(entry))) {
+    const { as_created, job_retention } = existing;
+    const repeated = this.#body({ ...entry, as_created, job_retention });
+    if (JSON.stringify(this.#body(existing)) !== JSON.stringify(repeated)) {
       throw new Refused(409, "conflict", `${this.#noun} ${name} exists with other settings`);
     }
     return this.#respond(existing);
@@ -273,6 +279,7 @@ class ResourceList {
     const entry = {
       ...existing,
       ...this.kind === "streams" ? { ...plain, ...merged } : CacheLimit.parse(body),
+      as_created: false,
     };
     await this.#replace(name, entry);
     return this.#respond(entry);
@@ -335,12 +342,14 @@ class ResourceList {
       shards: shards ?? 1,
       replication_factor: 1,
       consistency: "Leader",
+      ...entry.as_created && { as_created: true },
     };
     return this.kind === "caches"
       ? { ...common, display_name: name, ...max_bytes && { max_bytes } }
       : {
         ...common,
-        kind: "Stream",
+        kind: entry.job_retention ? "Queue" : "Stream",
+        ...entry.job_retention && { job_retention: entry.job_retention },
         delivery: "AtLeastOnce",
         durable: durable ?? !this.catalog.isInMemory,
         retention: { max_age_seconds: null, max_size_bytes: null, ...retention },

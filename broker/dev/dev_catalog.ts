@@ -6,7 +6,8 @@ import { readFileOrNull } from "@felix/service";
 import { shardDirectoryName } from "@felix/storage";
 import { join, resolve } from "@std/path";
 import { parse } from "yaml";
-import { CatalogError, type KafkaSettings, kafkaSettingsOf } from "../catalog/catalog_file.ts";
+import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
+import type { JobRetention, KafkaSettings } from "../catalog/catalog_file.ts";
 import { KAFKA_FIELDS, parseCatalog } from "../catalog/parse_catalog.ts";
 import { writeWhole } from "./development_token.ts";
 import { writeCatalog } from "./state.ts";
@@ -20,6 +21,8 @@ export interface Entry extends KafkaSettings {
   readonly retention?: Readonly<Record<string, number | null>> | null;
   readonly cleanup_policy?: "compact" | null;
   readonly max_bytes?: number | null | undefined;
+  readonly job_retention?: JobRetention | null | undefined;
+  readonly as_created?: boolean | null | undefined;
   /** Tells it from earlier ones of its name; absent if release 0.3.0 or earlier created it. */
   creation?: number | undefined;
 }
@@ -55,6 +58,9 @@ const CREATED_FILE = "created.json";
 const ADDITIONS_FILE = "additions.json";
 /** Ends the key of an entry's `kafka_configs` there: 0.4.0 refuses them under the entry's own. */
 const CONFIGS_SUFFIX = "/configs";
+/** Ends the key of an entry's `as_created` and `job_retention` there, which 0.11.0 refuses. */
+const CREATED_SUFFIX = "/created";
+const ADDED_KEYS = ["creation", "as_created", "job_retention", ...Object.keys(KAFKA_FIELDS)];
 /** Folders of the data directory that hold the logs of each kind (spec/storage.md). */
 const LOG_FOLDERS = { streams: [".", "groups", "dead-letters"], caches: ["caches", "counters"] };
 
@@ -112,7 +118,9 @@ export class DevCatalog {
       path = join(this.#directory, ADDITIONS_FILE);
       const additions = JSON.parse(readFileOrNull(path) ?? "{}");
       for (const [name, entry] of entriesOf(this.created)) {
-        Object.assign(entry, additions[name], additions[name + CONFIGS_SUFFIX]);
+        for (const suffix of ["", CONFIGS_SUFFIX, CREATED_SUFFIX]) {
+          Object.assign(entry, additions[name + suffix]);
+        }
       }
     } catch (cause) {
       throw new CatalogError(`${path} is damaged: repair or remove it`, { cause });
@@ -201,12 +209,16 @@ export class DevCatalog {
         writeWhole(join(this.#directory, file), `${text}\n`, 0o644);
       const additions = entriesOf(created).flatMap(([name, entry]) => {
         const { kafka_configs, ...settings } = kafkaSettingsOf(entry) ?? {};
-        const own = [name, { creation: entry.creation, ...settings }];
-        return kafka_configs ? [own, [name + CONFIGS_SUFFIX, { kafka_configs }]] : [own];
+        const { creation, as_created, job_retention } = entry;
+        return [
+          [name, { creation, ...settings }],
+          ...kafka_configs ? [[name + CONFIGS_SUFFIX, { kafka_configs }]] : [],
+          [name + CREATED_SUFFIX, { as_created, job_retention }],
+        ];
       });
       await save(ADDITIONS_FILE, JSON.stringify(Object.fromEntries(additions), null, 2));
       const withoutAdditions = (key: string, value: unknown) =>
-        key === "creation" || Object.hasOwn(KAFKA_FIELDS, key) ? undefined : value;
+        ADDED_KEYS.includes(key) ? undefined : value;
       await save(CREATED_FILE, JSON.stringify(created, withoutAdditions, 2));
     }
     this.created = created;

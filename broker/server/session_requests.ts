@@ -96,6 +96,7 @@ const HANDLERS: { readonly [Request in Message as Request["type"]]?: Handler<Req
   stream_shards: query,
   cache_shards: query,
   shard_owners: query,
+  "deno.limits": query,
   "deno.broker_stats": inspection,
   shard_inspect: inspection,
   subscriptions_list: inspection,

@@ -214,10 +214,12 @@ export const QUEUE_COMMANDS: readonly Command[] = [
   showing({
     name: "queue create",
     takes: "QUEUE",
-    summary: "create a queue's stream; queue list shows it once it has had a job",
+    summary:
+      "create a queue that keeps finished jobs for 7 days; it is listed once it has had a job",
     flags: { ...SPREAD, ...CONSISTENCY },
     examples: ["queue create mail", "queue create thumbnails --shards 4"],
-    show: (admin, { args, flags }) => admin.streams.create({ name: args[0]!, ...spreadOf(flags) }),
+    show: (admin, { args, flags }) =>
+      admin.streams.create({ name: args[0]!, kind: "queue", ...spreadOf(flags) }),
   }),
   doing({
     name: "queue delete",
@@ -247,7 +249,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
       "result-ttl-ms": { takes: "MS", summary: "how long results are stored" },
       "retention-ms": {
         takes: "MS",
-        summary: "remove finished jobs this long after they were added",
+        summary: "remove finished jobs this long after they were added; 0 for never",
       },
       "dead-retention-ms": { takes: "MS", summary: "discard dead jobs this long after they died" },
       claims: { takes: "MODE", summary: "leader, or durable to survive a failover" },

@@ -5,16 +5,19 @@
  * ```ts ignore
  * import * as base from "socket.io-adapter";
  *
- * const sessions = client.cache("sockets");
- * io.adapter(await socketIoAdapter(base, client.stream("sockets"), { sessions }));
+ * const stream = client.stream("sockets", { create: { retentionMs: 600_000 } });
+ * const sessions = client.cache("sockets", { create: true });
+ * io.adapter(await socketIoAdapter(base, stream, { sessions }));
  * ```
  * @module
  */
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { microtask } from "../internal/microtask.ts";
-import type { StreamHandle } from "../stream/stream_handle.ts";
+import type { FelixStream, StreamHandle } from "../stream/stream_handle.ts";
 import { Hub } from "./socket_io/hub.ts";
+import { OPERATION } from "./socket_io/log.ts";
 import { adapterClass } from "./socket_io/namespace.ts";
 
 /** Settings of `socketIoAdapter`. */
@@ -29,6 +32,7 @@ export interface SocketIoAdapterOptions {
  * Subscribes to `stream`, and returns the argument for `io.adapter`. `base` is the
  * `socket.io-adapter` module. `io.close()` ends the subscription. A server without a port only
  * emits, and ends when its client is closed.
+ * @throws {InvalidArgumentError} the stream is durable, unused so far, and has no retention
  * @throws {FelixError} the stream cannot be read
  */
 export async function socketIoAdapter<Adapter extends object>(
@@ -37,6 +41,7 @@ export async function socketIoAdapter<Adapter extends object>(
   options: SocketIoAdapterOptions = {},
 ): Promise<(namespace: object) => Adapter> {
   const { sessions, onError = warn } = options;
+  await checkRetention(stream, onError);
   const hub = new Hub(stream, sessions, (error) => microtask(() => onError(error as Error)));
   const FelixAdapter = adapterClass(base.ClusterAdapterWithHeartbeat as never, hub);
   await hub.log.open();
@@ -44,6 +49,22 @@ export async function socketIoAdapter<Adapter extends object>(
   return function (namespace) {
     return new FelixAdapter(namespace) as Adapter;
   };
+}
+
+/** Refuses a stream that would grow for ever, unless servers already depend on it. */
+async function checkRetention(
+  stream: StreamHandle & Partial<Pick<FelixStream, "lacksRetention">>,
+  onError: (error: Error) => void,
+): Promise<void> {
+  if (!await stream.lacksRetention?.()) return;
+  const { namespace, name } = stream;
+  const message = `the stream ${namespace}/${name} has no retention, so it would grow for ever. ` +
+    `Run \`felix stream update ${name} --namespace ${namespace} --max-age-seconds 600\`, and ` +
+    "write create: { retentionMs: 600_000 } for a new stream";
+  const error = new InvalidArgumentError({ message, operation: OPERATION });
+  const { records } = await stream.read({ shard: 0, last: 1 });
+  if (records.length === 0) throw error;
+  onError(error);
 }
 
 function warn(error: Error): void {

@@ -1,6 +1,7 @@
 // A tenant's access control (spec/auth.md §8): policies grant permissions to roles, and role
 // bindings (`Grouping`) assign roles to users.
 
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { AdminError } from "./http/admin_error.ts";
 import type { Rest } from "./http/rest.ts";
 import { filtered } from "../internal/iterators.ts";
@@ -30,13 +31,16 @@ export interface Grouping {
 export interface Rights {
   /** Lists the policies within the caller's own scopes. */
   policies(filter?: { subject?: string }): AsyncIterable<Policy>;
-  /** Adds a policy; succeeds if it already exists. */
+  /** Adds a policy, unless it exists. @throws {InvalidArgumentError} it is for a credential */
   addPolicy(policy: Policy): Promise<void>;
   /** Removes a policy; false if it did not exist. */
   removePolicy(policy: Policy): Promise<boolean>;
   /** Lists the role bindings that the token may view. */
   groupings(filter?: { user?: string; role?: string }): AsyncIterable<Grouping>;
-  /** Adds a role binding; the role must have a policy. */
+  /**
+   * Adds a role binding; the role must have a policy.
+   * @throws {InvalidArgumentError} it is for a credential
+   */
   addGrouping(grouping: Grouping): Promise<void>;
   /** Removes a role binding; false if it did not exist. */
   removeGrouping(grouping: Grouping): Promise<boolean>;
@@ -49,27 +53,26 @@ export function rbacOver(rest: Rest): Rights {
   return {
     policies: (filter = {}) => matching(rest.pages<Policy>(POLICIES), filter),
     async addPolicy(body) {
+      refuseCredential(body.subject, "rbac.addPolicy");
       await rest.change("POST", POLICIES, { body });
-      warnOfCredential(rest, body.subject);
     },
     removePolicy: (policy) => removed(rest, POLICIES, policy),
     groupings: (filter = {}) => matching(rest.pages<Grouping>(GROUPINGS), filter),
     async addGrouping(body) {
+      refuseCredential(body.user, "rbac.addGrouping");
       await rest.change("POST", GROUPINGS, { body });
-      warnOfCredential(rest, body.user);
     },
     removeGrouping: (grouping) => removed(rest, GROUPINGS, grouping),
   };
 }
 
-/** Such a grant adds nothing (spec/auth.md §15), but a refusal would stop released scripts. */
-function warnOfCredential(rest: Rest, subject: string): void {
-  if (!subject.startsWith("credential:")) return;
-  rest.warn(
-    `policies and roles have no effect on ${subject}. To change its permissions, run felix ` +
-      "credential create with another name, replace the program's file with the new one, and " +
-      "only then delete the old credential",
-  );
+/** Such a grant would add nothing (spec/auth.md §15). */
+function refuseCredential(subject: unknown, operation: string): void {
+  if (typeof subject !== "string" || !subject.startsWith("credential:")) return;
+  const message = `policies and roles have no effect on ${subject}. To change its permissions, ` +
+    "run felix credential create with another name, replace the program's file with the new " +
+    "one, and only then delete the old credential";
+  throw new InvalidArgumentError({ message, operation });
 }
 
 function matching<Row extends object>(

@@ -1,28 +1,30 @@
-// A grant to a credential is stored as before, with a warning that names what works.
+// A grant to a credential is refused before it is sent, with a message that names what works.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { AdminClient } from "./admin_client.ts";
 
-Deno.test("a policy or role for a credential is added with a warning", async () => {
-  const warnings: string[] = [];
+Deno.test("a policy or role for a credential is refused", async () => {
   let added = 0;
   using admin = new AdminClient({
     url: "http://127.0.0.1:1",
     tenant: "t1",
     token: "a-token",
-    onWarning: (message) => warnings.push(message),
     fetch(_url, init) {
       if (init?.method === "POST") added++;
       return Promise.resolve(new Response(null, { status: 204 }));
     },
   });
-  for (const subject of ["role:app", "credential:shop"]) {
-    await admin.rbac.addPolicy({ subject, action: "stream.publish", object: "stream:t1/a/b" });
-    await admin.rbac.addGrouping({ user: subject, role: "role:app" });
+  const grants = [
+    (subject: string) =>
+      admin.rbac.addPolicy({ subject, action: "stream.publish", object: "stream:t1/a/b" }),
+    (user: string) => admin.rbac.addGrouping({ user, role: "role:app" }),
+  ];
+  for (const grant of grants) {
+    await grant("role:app");
+    const { message } = await assertRejects(() => grant("credential:shop"), InvalidArgumentError);
+    assertStringIncludes(message, "no effect on credential:shop");
+    assertStringIncludes(message, "felix credential create");
   }
-  assertEquals([added, warnings.length], [4, 2]);
-  for (const warning of warnings) {
-    assertStringIncludes(warning, "no effect on credential:shop");
-    assertStringIncludes(warning, "felix credential create");
-  }
+  assertEquals(added, 2);
 });

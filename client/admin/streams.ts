@@ -29,13 +29,21 @@ export interface StreamRetention {
   readonly maxSizeBytes: number | null;
 }
 
+/** The retention that the creator of a queue named; `null` means no limit. */
+export interface JobRetention {
+  /** For finished jobs; if it is absent, seven days. */
+  readonly retentionMs?: number | null;
+  /** For dead jobs. */
+  readonly deadRetentionMs?: number | null;
+}
+
 /** Settings of a new stream. */
 export interface StreamSpec {
   /** 1 to 249 letters, digits, `-`, `_` and `.`, other than `.` and `..`. */
   readonly name: string;
   /** Default: the client's namespace. */
   readonly namespace?: string;
-  /** The intended use; default `stream`. */
+  /** Default `stream`. A new `queue` removes its finished jobs after seven days. */
   readonly kind?: "stream" | "queue";
   /** Number of shards, 1 to 1024; default 1. */
   readonly shards?: number;
@@ -104,6 +112,10 @@ export interface StreamInfo {
   readonly keyMapping: KeyMapping;
   /** `compact` means that every record is retained regardless of retention limits. */
   readonly cleanupPolicy?: "compact";
+  /** Set if it was created as a queue: the retention of jobs that its creator named. */
+  readonly jobRetention?: JobRetention;
+  /** Whether it is known to have the settings with which it was created. */
+  readonly asCreated?: boolean;
   /**
    * Distinguishes this stream from deleted streams of the same name; may be absent. Not enumerable.
    */
@@ -119,8 +131,9 @@ export interface Streams {
   /** Creates a stream, or returns an existing identical one. @throws {AdminError} `conflict` */
   create(spec: StreamSpec): Promise<StreamInfo>;
   /**
-   * Creates a stream, or returns an existing one with the same shard count, region and key mapping
-   * and at least the requested replication factor.
+   * Creates a stream, or returns an existing one with the named settings and at least the requested
+   * replication factor. Once a stream has been updated, its consistency, delivery and retention are
+   * no longer compared.
    * @throws {AdminError} `conflict`
    */
   ensure(spec: StreamSpec): Promise<StreamInfo>;
@@ -147,12 +160,30 @@ const SPEC: Known<StreamSpec> = {
   keyMapping: true,
   cleanupPolicy: true,
 };
-const LASTING = ["shards", "region", "keyMapping", "cleanupPolicy"] as const;
+const COMPARED = {
+  kind: "stream",
+  fixed: ["shards", "region", "keyMapping", "cleanupPolicy", "durable"],
+  changeable: ["consistency", "delivery", "retention"],
+} as const;
+
+function streamsPath(namespace: string): string {
+  return `${pathOf("/v1/tenants/{tenant}/namespaces", namespace)}/streams`;
+}
+
+/** Creates a queue's stream, and with it the record of the retention that `create` names. */
+export function createQueue(
+  rest: Rest,
+  namespace: string,
+  spec: StreamSpec,
+  jobRetention: JobRetention,
+): Promise<unknown> {
+  const body = { ...newStream({ ...spec, kind: "queue" }), jobRetention };
+  return rest.change("POST", streamsPath(namespace), { query: createQuery(spec), body });
+}
 
 /** Implements `Streams`; `space` is the default namespace. */
 export function streamsOver(rest: Rest, space: string): Streams {
-  const all = (namespace = space) =>
-    `${pathOf("/v1/tenants/{tenant}/namespaces", namespace)}/streams`;
+  const all = (namespace = space) => streamsPath(namespace);
   const get = async (name: string, namespace?: string): Promise<StreamInfo> =>
     whole(await rest.get(pathOf(all(namespace), name)));
   const create = async ({ namespace, ...spec }: StreamSpec): Promise<StreamInfo> => {
@@ -164,7 +195,7 @@ export function streamsOver(rest: Rest, space: string): Streams {
     list: () => mapped(rest.pages<StreamInfo>(all()), whole),
     get: (name) => get(name),
     create,
-    ensure: (spec) => ensured(rest, spec, LASTING, create, () => get(spec.name, spec.namespace)),
+    ensure: (spec) => ensured(spec, COMPARED, create, () => get(spec.name, spec.namespace)),
     async update(name, patch) {
       rest.optionNames.check("streams.update", patch, PATCH);
       // The API replaces both retention limits, so fill in the one that the patch omits.

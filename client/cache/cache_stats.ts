@@ -1,6 +1,5 @@
 // A cache's size and use, summed over the leaders of its shards (spec/wire.md §4.6).
 
-import { AuthError, UnsupportedError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";
@@ -52,27 +51,4 @@ export async function statsOf(
     misses: sum("misses"),
     evictions: sum("evictions"),
   };
-}
-
-/** Warns once if a cache has another limit than its `create` option, or if that is not known. */
-export async function warnOfOtherLimit(
-  context: LeaderContext,
-  route: Route,
-  wanted: number,
-): Promise<void> {
-  const warn = (problem: string): void =>
-    context.core.hooks.optionNames.warnOnce(`cache ${route.resource} ${problem}`);
-  try {
-    const { maxBytes } = await statsOf(context, route, 1, {});
-    if (maxBytes === wanted) return;
-    warn(
-      `exists with ${maxBytes === null ? "no maxBytes" : `maxBytes: ${maxBytes}`}, so create ` +
-        `ignores maxBytes: ${wanted}. To change it, run felix cache update ${route.name} ` +
-        `--max-bytes ${wanted}`,
-    );
-  } catch (error) {
-    const isForbidden = error instanceof AuthError && error.code === "forbidden";
-    if (!isForbidden && !(error instanceof UnsupportedError)) throw error;
-    warn(`may lack maxBytes: ${wanted}, which create cannot check: ${error.message}`);
-  }
 }

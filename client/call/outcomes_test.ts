@@ -131,7 +131,7 @@ const KEEPS_CLASS =
 
 /** Methods that send no request of their own: they are local, or made of the rows above. */
 const WITHOUT_REQUEST: Record<keyof Handles, string> = {
-  stream: "publishMany batcher writable group",
+  stream: "publishMany batcher writable group lacksRetention",
   cache: "putVersioned getOrMiss getOrSet withLock tryLock",
   counters: "",
   producer: "resolve close newId stop end",

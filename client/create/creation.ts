@@ -1,10 +1,10 @@
 // `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
-// brokers serve it (spec/client.md §19). An existing stream or cache is left unchanged, and no
-// create permission is needed; if a handle asked for another shard count, the client warns.
+// brokers serve it (spec/client.md §19). An existing stream or cache is left unchanged, and needs
+// no create permission. Each handle is refused by the settings that it names itself.
 
 import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
-import { streamsOver } from "../admin/streams.ts";
+import { createQueue, streamsOver } from "../admin/streams.ts";
 import { namespacesOver } from "../admin/tenants.ts";
 import { CallGuard, guardedRequest } from "../call/call_guard.ts";
 import { timedOut } from "../call/timed_out.ts";
@@ -15,8 +15,12 @@ import { controlPlaneLink } from "../connection/control_plane_link.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { ControlPlaneAccess } from "../config/options.ts";
 import { ByteBudget } from "../internal/byte_budget.ts";
+import { retentionOf } from "../jobs/queue_settings.ts";
+import type { QueueOptions, QueueRetention } from "../jobs/queue_types.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Creation, Route } from "../routing/route.ts";
+import { checkShards, compareLimits, compareShards, secondsOf, wantedOf } from "./wanted.ts";
+import type { Wanted } from "./wanted.ts";
 
 const operation = "create";
 /** The pause between two polls for a new resource doubles from the first value to the second. */
@@ -28,34 +32,12 @@ const MAX_POLL_MS = 400;
  */
 const AT_ONCE = 32;
 
-const MAX_SHARDS = 1024;
-
-/** Checks `shards` of a `create` option. @throws {InvalidArgumentError} */
-export function checkShards(shards: number | undefined, operation: string): void {
-  if (shards === undefined || (Number.isInteger(shards) && shards >= 1 && shards <= MAX_SHARDS)) {
-    return;
-  }
-  const message = `create.shards is a whole number from 1 to ${MAX_SHARDS}`;
-  throw new InvalidArgumentError({ message, operation });
-}
-
-/** Checks the size and the retention of a `create` option. @throws {InvalidArgumentError} */
-export function checkLimits(limits: Limits, operation: string): void {
-  for (const [name, value] of Object.entries(limits)) {
-    if (value === undefined || (Number.isSafeInteger(value) && value >= 1)) continue;
-    const message = `create.${name} is a whole number, 1 or more, not ${value}`;
-    throw new InvalidArgumentError({ message, operation });
-  }
-}
-
-type Limits = Omit<Wanted, "shards">;
-
-/** The settings of what is created. Only a cache has `maxBytes`, and only a stream a retention. */
-export interface Wanted {
-  readonly shards?: number | undefined;
-  readonly maxBytes?: number | undefined;
-  readonly retentionMs?: number | undefined;
-  readonly retentionBytes?: number | undefined;
+/** What the handles of one stream or cache have asked for. */
+interface Asked {
+  /** The first value of each setting. It is a queue only if every handle is a queue's. */
+  wanted: Wanted;
+  /** The creations of the handles that name settings, by those settings. */
+  readonly creations: Map<string, Creation>;
 }
 
 /** Creates streams and caches for one client. */
@@ -63,11 +45,7 @@ export class Creator {
   readonly #core: ClientCore;
   readonly #queries: Queries;
   readonly #access: ControlPlaneAccess | undefined;
-  readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
-  /** The shard counts that a route's handles have asked for, in order, and the one that it has. */
-  readonly #shards = new WeakMap<Route, { readonly wanted: Set<number>; found: number | null }>();
-  /** The first limits that a route's handles have asked for. */
-  readonly #limits = new WeakMap<Route, Limits>();
+  readonly #asked = new WeakMap<Route, Asked>();
   readonly #running = new Map<Promise<unknown>, CallGuard>();
   readonly #turns = new ByteBudget(AT_ONCE);
   /** When a creation last succeeded, on the clock of `CallGuard`. */
@@ -81,35 +59,50 @@ export class Creator {
   }
 
   /**
-   * Makes calls on `route` first create its stream or cache if that is missing. Concurrent calls
-   * share one attempt; after a failure, the next call retries. The first `shards` given counts.
+   * The step that the calls of a stream, cache or counter handle wait for; `null` without `create`.
+   * Concurrent calls share one attempt. After a failure, the next call tries again.
+   * @throws {InvalidArgumentError} `create` is not valid
    */
-  enable(route: Route, shards?: number): void {
-    const counts = this.#shards.get(route) ?? { wanted: new Set<number>(), found: null };
-    this.#shards.set(route, counts);
-    if (shards !== undefined && !counts.wanted.has(shards) && (counts.found ?? shards) !== shards) {
-      // It may have been deleted since, so look again.
-      counts.wanted.clear();
-      counts.found = null;
-      route.isEnsured = false;
-      this.#setUps.delete(route);
-    }
-    if (shards !== undefined) counts.wanted.add(shards);
-    this.#warnOfOtherCount(route);
-    this.#once(route, async (call) => {
-      counts.found = await this.#ensureInTurn(route, {
-        shards: [...counts.wanted][0],
-        ...this.#limits.get(route),
-      }, call);
-      this.#warnOfOtherCount(route);
+  ofHandle(route: Route, create: boolean | Wanted | undefined): Creation | null {
+    if (create === undefined || create === false) return null;
+    const wanted = wantedOf(route.kind, create);
+    const asked = this.#enable(route, wanted);
+    if (create === true) return route;
+    const { shards: _, ...limits } = wanted;
+    return this.#creation(route, asked, wanted, "", async (guard) => {
+      if (Object.keys(limits).length === 0) return;
+      const call = { operation, resource: route.resource, guard };
+      const ask = () => this.#queries.limits(route.kind, route.namespace, route.name);
+      const found = await withRetries(this.#core, call, ask);
+      if (found !== null) compareLimits(route, wanted, found);
     });
   }
 
-  /** Gives `route` these limits if it is created, unless an earlier handle has any. */
-  limit(route: Route, limits: Limits): void {
-    if (!this.#limits.has(route) && Object.values(limits).some(Boolean)) {
-      this.#limits.set(route, limits);
+  /**
+   * Like `ofHandle`, for the queue of `group`. `ensureRetention` runs once the stream exists, if
+   * `create` names a retention.
+   * @throws {InvalidArgumentError} `create` is not valid
+   */
+  ofQueue(
+    route: Route,
+    group: string,
+    create: QueueOptions["create"],
+    ensureRetention: (retention: QueueRetention) => Promise<void>,
+  ): Creation | null {
+    if (create === undefined || create === false) return null;
+    if (create !== true && Object(create) !== create) {
+      const message = "create is true or false, or { shards, retentionMs, deadRetentionMs }";
+      throw new InvalidArgumentError({ message, operation: "queue" });
     }
+    const { shards, ...rest } = create === true ? {} : create;
+    const jobRetention = retentionOf(rest, "queue");
+    checkShards(shards, "queue");
+    const wanted = { ...shards !== undefined && { shards }, jobRetention };
+    const asked = this.#enable(route, wanted);
+    const isNamed = Object.keys(jobRetention).length > 0;
+    return this.#creation(route, asked, wanted, isNamed ? group : "", async () => {
+      if (isNamed) await ensureRetention(jobRetention);
+    });
   }
 
   /** Creates the stream or cache of `route` if it is missing now; resolves to its shard count. */
@@ -117,26 +110,33 @@ export class Creator {
     return this.#start((call) => this.#ensureInTurn(route, wanted, call));
   }
 
-  #warnOfOtherCount(route: Route): void {
-    const { wanted, found } = this.#shards.get(route)!;
-    for (const shards of wanted) {
-      if (found === null || shards === found) continue;
-      this.#core.hooks.optionNames.warnOnce(
-        `${route.kind} ${route.resource} exists with ${found} shard(s), so create ignores ` +
-          `shards: ${shards}. The count is fixed at creation: for another, use a new name`,
-      );
-    }
+  /** Makes calls on `route` first create its stream or cache if that is missing. */
+  #enable(route: Route, wanted: Wanted): Asked {
+    const asked = this.#asked.get(route) ?? { wanted, creations: new Map() };
+    this.#asked.set(route, asked);
+    const jobRetention = wanted.jobRetention && asked.wanted.jobRetention;
+    asked.wanted = { ...wanted, ...asked.wanted, jobRetention };
+    this.#once(route, async (call) => void await this.#ensureInTurn(route, asked.wanted, call));
+    return asked;
   }
 
-  /**
-   * Returns a one-time step that creates the stream of an enabled `route` and then runs `setUp`.
-   * Calls with the same `key` share the step.
-   */
-  withSetUp(route: Route, key: string, setUp: () => Promise<void>): Creation {
-    const known = this.#setUps.get(route) ?? new Map<string, Creation>();
-    const creation = known.get(key) ?? { ensure: null, isEnsured: false };
-    this.#setUps.set(route, known.set(key, creation));
-    this.#once(creation, (call) => route.ensure!().then(() => this.#timed(call, setUp)));
+  /** The step that creates with `wanted`, compares the shard count, and then runs `check`. */
+  #creation(
+    route: Route,
+    asked: Asked,
+    wanted: Wanted,
+    group: string,
+    check: (guard: CallGuard) => Promise<void>,
+  ): Creation {
+    const key = JSON.stringify([group, wanted]);
+    const creation = asked.creations.get(key) ?? { ensure: null, isEnsured: false };
+    asked.creations.set(key, creation);
+    this.#once(creation, async (call) => {
+      const shards = await this.#ensureInTurn(route, { ...asked.wanted, ...wanted }, call);
+      route.isEnsured = true;
+      compareShards(route, wanted, shards);
+      await this.#timed(call, check);
+    });
     return creation;
   }
 
@@ -250,7 +250,7 @@ export class Creator {
 
   async #create(
     { kind, namespace, name, resource }: Route,
-    { shards, maxBytes, retentionMs, retentionBytes }: Wanted,
+    { shards, maxBytes, retentionMs, retentionBytes, jobRetention }: Wanted,
     guard: CallGuard,
   ): Promise<void> {
     if (this.#access === undefined) {
@@ -265,7 +265,7 @@ export class Creator {
     try {
       const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
       const retention = {
-        ...retentionMs && { maxAgeSeconds: Math.ceil(retentionMs / 1000) },
+        ...retentionMs && { maxAgeSeconds: secondsOf(retentionMs) },
         ...retentionBytes && { maxSizeBytes: retentionBytes },
       };
       // Ignore a conflict: another process created the resource first, with other settings.
@@ -275,7 +275,9 @@ export class Creator {
         ...maxBytes !== undefined && { maxBytes },
         ...(retentionMs ?? retentionBytes) && { retention },
       };
-      const create = () => resources.create(spec).catch(ignoring("conflict"));
+      const send = (): Promise<unknown> =>
+        jobRetention ? createQueue(rest, namespace, spec, jobRetention) : resources.create(spec);
+      const create = () => send().catch(ignoring("conflict"));
       if (await create().catch(ignoring("not_found")) !== "not_found") return;
       await namespacesOver(rest).create({ namespace }).catch(ignoring("already_exists"));
       await create();

@@ -14,7 +14,7 @@ async function ensure(count: number, requestTimeoutMs: number, streamRouting: ()
   const queries = { streamRouting: () => streamRouting().then(() => ({ shards: 1 })) };
   const creator = new Creator(core, queries as unknown as Queries, undefined);
   const routes = Array.from({ length: count }, () => new Route("stream", "default", "a"));
-  for (const route of routes) creator.enable(route);
+  for (const route of routes) creator.ofHandle(route, true);
   const outcomes = routes.map((route) => route.ensure!().then(() => "ok", ({ code }) => code));
   return [...new Set(await Promise.all(outcomes))];
 }

@@ -7,6 +7,7 @@ import type {
   KafkaEndsInfoMessage,
   KafkaEndsMessage,
   KafkaGroupPageMessage,
+  LimitsViewMessage,
   Message,
   QueuePageMessage,
   ShardOwnersViewMessage,
@@ -29,6 +30,7 @@ type Numbered = Extract<
       | "stream_shards_view"
       | "cache_shards_view"
       | "shard_owners_view"
+      | "deno.limits_view"
       | "shard_inspect_info"
       | "subscriptions_list_info"
       | "deno.broker_stats_info"
@@ -93,6 +95,22 @@ export class Queries {
     });
     if (shards === 0) throw notFound("cache", context);
     return shards;
+  }
+
+  /** The limits of a stream or cache; `null` if the broker does not report them. */
+  async limits(
+    kind: "stream" | "cache",
+    namespace: string,
+    name: string,
+  ): Promise<LimitsViewMessage | null> {
+    const context = { operation: "limits", resource: `${namespace}/${name}` };
+    const request = { type: "deno.limits", ...this.#names(namespace), name, kind } as const;
+    try {
+      return await this.ask("unsupported", "deno.limits_view", context, request);
+    } catch (error) {
+      if (error instanceof UnsupportedError) return null;
+      throw error;
+    }
   }
 
   /** Owners of all shards; empty when the resource is unknown. */

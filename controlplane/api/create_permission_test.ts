@@ -130,3 +130,22 @@ Deno.test("below level 8, commands on such a credential have the results of 0.11
   test.run({ op: "delete_credential", ...TARGET });
   assertEquals(test.state.credentials.size, 0);
 });
+
+Deno.test("how a stream was created is stored only with deno_0_12", async () => {
+  const api = await open();
+  const token = await api.token("t1", "stream.manage:tenant:t1");
+  const ask = async (line: string, body: object) => {
+    const { kind, as_created, job_retention } = (await api.ask(line, token, body)).body;
+    return [kind, as_created, job_retention];
+  };
+  const create = (stream: string, kind: string) =>
+    ask(`POST ${PATH}/streams`, { ...STREAM, durable: true, stream, kind });
+  assertEquals(await create("mail", "Queue"), ["Queue", true, {}]);
+  assertEquals(await create("events", "Stream"), ["Stream", true, undefined]);
+  assertEquals(await create("events", "Queue"), ["Stream", true, undefined]);
+  const updated = ["Queue", false, {}];
+  assertEquals(await ask(`PATCH ${PATH}/streams/mail`, { retention_changes: {} }), updated);
+  assertEquals(await create("mail", "Queue"), updated);
+  api.store.state.generations.set("placed", 1);
+  assertEquals(await create("upgraded", "Queue"), ["Queue", undefined, undefined]);
+});

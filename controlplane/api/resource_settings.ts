@@ -4,6 +4,7 @@
 
 import type { Cache, Consistency, Stream } from "../model/records.ts";
 import type { Metadata } from "../state/metadata.ts";
+import { mayUseLevel8 } from "../state/command_level.ts";
 import { hasOrWillHave } from "../state/commands/node_commands.ts";
 import { storedNumber } from "../state/commands/setting_commands.ts";
 import { keyOf } from "../state/table.ts";
@@ -11,6 +12,9 @@ import type { ApiContext } from "./api_context.ts";
 
 /** Fields that only a create request sets. */
 const FIXED = ["kind", "shards", "region", "routing", "durable", "cleanup_policy"] as const;
+
+/** Fields that a repeated create request takes from the existing stream or cache. */
+const OF_CREATION = ["kind", "job_retention", "as_created"];
 
 /** The settings that a request may leave to the cluster. */
 export interface Replication {
@@ -107,6 +111,26 @@ export function settingWarnings(
 export function withKafkaSettings(wanted: Stream, existing: Stream | undefined): Stream {
   const kept = Object.entries(existing ?? {}).filter(([name]) => name.startsWith("kafka_"));
   return { ...Object.fromEntries(kept), ...wanted };
+}
+
+/**
+ * A stream or cache to create, with the record of how it was created. An `existing` one keeps its
+ * own record and its kind, so that a stream can be used as a queue without gaining a retention.
+ */
+export function withCreation<Kept extends Stream | Cache>(
+  state: Metadata,
+  wanted: Kept,
+  existing: Kept | undefined,
+): Kept {
+  const { job_retention = {}, ...plain } = wanted as Partial<Stream>;
+  if (existing !== undefined) {
+    const kept = Object.entries(existing).filter(([name]) => OF_CREATION.includes(name));
+    return { ...plain, ...Object.fromEntries(kept) } as Kept;
+  }
+  // A control plane of 0.11.0 would leave `as_created` set when it applies an update.
+  if (!mayUseLevel8(state)) return plain as Kept;
+  const isQueue = plain.kind === "Queue" && plain.durable === true;
+  return { ...plain, ...isQueue && { job_retention }, as_created: true } as Kept;
 }
 
 /** The immutable fields that a PATCH body tries to change. */

@@ -16,7 +16,7 @@ export function hasCreateAction(permissions: readonly string[]): boolean {
  * Whether the group may rise to level 8, after which no member can go back to 0.11.0. The operator
  * accepts that by enabling the fleet feature. A cluster that has never placed a shard is new.
  */
-export function allowsCreateActions(state: Metadata): boolean {
+export function mayUseLevel8(state: Metadata): boolean {
   return state.features.has(CREATE_ACTIONS_FEATURE) || state.generations.size === 0;
 }
 

@@ -6,7 +6,7 @@ import { applyAuth } from "./commands/auth_commands.ts";
 import { applyBootstrap } from "./commands/bootstrap_command.ts";
 import { applyCatalog } from "./commands/catalog_commands.ts";
 import type { Command, Moment } from "./command.ts";
-import { allowsCreateActions } from "./command_level.ts";
+import { mayUseLevel8 } from "./command_level.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";
 import { applyCredential } from "./commands/credential_commands.ts";
@@ -99,7 +99,7 @@ export class MetadataMachine implements StateMachine {
 
   /** Holds an upgraded group at the level of release 0.11.0 while it may still go back. */
   get maxGroupLevel(): number {
-    return allowsCreateActions(this.state) ? 8 : 7;
+    return mayUseLevel8(this.state) ? 8 : 7;
   }
 
   apply(command: Uint8Array, context: CommandContext): Uint8Array {

@@ -113,7 +113,7 @@ for (const [form, load] of Object.entries(FORMS)) {
   // `tests/interop/socket_io/` has the comparison with Redis, and the faults.
   test(`Socket.IO, ${form}`, { timeout: 20_000 }, async () => {
     const base = await load("socket.io-adapter");
-    const stream = client.stream(`sockets-${form}`, { create: true });
+    const stream = client.stream(`sockets-${form}`, { create: { retentionMs: 600_000 } });
     const sessions = client.cache(`sockets-${form}`, { create: true });
     const start = async () => {
       const http = createServer();

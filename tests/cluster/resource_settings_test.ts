@@ -43,8 +43,8 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
     const widen = (): Promise<unknown> => admin.streams.update("true", { shards: 2 } as object);
     await assertRejects(widen, Error, "shards is fixed at creation");
     warned();
-    await admin.streams.ensure({ name: "false", durable: true });
-    assertMatch(warned(), /exists with durable false/);
+    const ensure = () => admin.streams.ensure({ name: "false", durable: true });
+    await assertRejects(ensure, Error, "durable false, not true");
   });
 
   await test.step("two or more replicas default to quorum", async () => {

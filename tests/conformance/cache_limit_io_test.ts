@@ -1,7 +1,7 @@
 // A cache's `maxBytes`, set by `create` and changed with the `felix` command (spec/client.md §19).
 
 import type { CacheHandle } from "@felix/client";
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
@@ -31,7 +31,7 @@ Deno.test("a limit is set at creation, and changed only by an update", async () 
   await done(felix, "cache update pages --max-bytes 10000");
   await poll(async () => (await shown()).bytes <= 10_000, { what: "evictions without a write" });
   await client.cache("pages", { create: { maxBytes: 70_000 } }).get("0");
-  assertMatch(warnings.join(), /exists with maxBytes: 10000.*cache update pages --max-bytes 70000/);
+  assertEquals([(await shown()).max_bytes, warnings], [10_000, []]);
 
   await done(felix, "cache update pages --max-bytes 0");
   await fill();

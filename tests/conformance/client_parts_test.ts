@@ -138,22 +138,6 @@ Deno.test("a step's function gets its context if it destructures it, or has opti
   assertMatch(warnings.join(), /"name" got no context: destructure it, or pass options/);
 });
 
-Deno.test("`create` warns once of a retention that it does not apply", async () => {
-  await using broker = await DevBroker.start({ durable: true, catalog });
-  const { client, warnings } = await watched(broker);
-  await using _ = client;
-  await client.queue("mail", { create: { retentionMs: DAY } }).add("ada");
-  assertEquals(warnings, []);
-  const create = { retentionMs: 30 * DAY, deadRetentionMs: DAY };
-  await client.queue("mail", { create }).add("bob");
-  const settings = await client.queue("mail", { create }).settings();
-  assertEquals([settings.retentionMs, settings.deadRetentionMs], [DAY, DAY]);
-  assertEquals(warnings, [
-    "queue default/mail exists with retentionMs: 86400000, so create ignores " +
-    "retentionMs: 2592000000. To change it, call configure",
-  ]);
-});
-
 Deno.test("`create` fails no call that the token allows", async () => {
   await using broker = await DevBroker.start({ durable: true, catalog });
   const create = { retentionMs: DAY };
@@ -163,26 +147,24 @@ Deno.test("`create` fails no call that the token allows", async () => {
     );
   const add = (client: FelixClient) => client.queue("mail", { create }).add("ada");
   const cache = (client: FelixClient) => client.cache("sessions", { create: true });
-  const roles: [permission: string, (client: FelixClient) => Promise<unknown>, warns: boolean][] = [
-    ["stream.publish:stream:t1/default/mail", add, true],
-    ["stream.subscribe:stream:t1/default/mail", work, true],
-    ["stream.publish:stream:t1/default/mail", add, true],
-    ["group.consume:group:t1/default/mail/workers", work, true],
-    ["cache.write:cache:t1/default/sessions", (client) => cache(client).put("a", "1"), false],
-    ["cache.read:cache:t1/default/sessions/a*", (client) => cache(client).get("a"), false],
+  const roles: [permission: string, (client: FelixClient) => Promise<unknown>][] = [
+    ["stream.publish:stream:t1/default/mail", add],
+    ["stream.subscribe:stream:t1/default/mail", work],
+    ["stream.publish:stream:t1/default/mail", add],
+    ["group.consume:group:t1/default/mail/workers", work],
+    ["cache.write:cache:t1/default/sessions", (client) => cache(client).put("a", "1")],
+    ["cache.read:cache:t1/default/sessions/a*", (client) => cache(client).get("a")],
     [
       "stream.append:stream:t1/default/events",
       (client) => client.stream("events", { create: true }).publish("a"),
-      false,
     ],
   ];
-  for (const [permission, call, warns] of roles) {
+  for (const [permission, call] of roles) {
     const token = await broker.mintToken([permission]);
     const { client, warnings } = await watched(broker, { token });
     await using _ = client;
     await call(client);
-    assertEquals(warnings.length, warns ? 1 : 0, permission);
-    if (warns) assertMatch(warnings[0]!, /retentionMs: 86400000, which create cannot apply.*lacks/);
+    assertEquals(warnings, [], permission);
   }
 });
 

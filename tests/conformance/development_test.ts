@@ -26,7 +26,12 @@ testWithPermissions(
     await test.step("the retention of `create` applies only to a new stream", async () => {
       const limited = { create: { retentionMs: 1500, retentionBytes: 1_000_000 } };
       await admin.streams.create({ name: "old" });
-      for (const name of ["old", "new"]) await client.stream(name, limited).publish("x");
+      await client.stream("new", limited).publish("x");
+      await assertRejects(
+        () => client.stream("old", limited).publish("x"),
+        Error,
+        "no retentionMs",
+      );
       assertEquals((await admin.streams.get("old")).retention.maxAgeSeconds, null);
       assertEquals((await admin.streams.get("new")).retention, {
         maxAgeSeconds: 2,
@@ -54,7 +59,7 @@ testWithPermissions(
       assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
     });
 
-    await test.step("`create` gives shards, and warns if there is another count", async () => {
+    await test.step("`create` gives shards, and refuses another count", async () => {
       const warnings: string[] = [];
       const logger = { debug() {}, info() {}, error() {}, warn: warnings.push.bind(warnings) };
       await using own = await connect({ ...felix.options, logger: logger as never });
@@ -70,12 +75,10 @@ testWithPermissions(
       ];
       assertEquals((await Promise.all(made)).map(({ shards }) => shards), [3, 3, 3]);
       assertEquals(warnings, []);
-      await own.stream("parts", { create: { shards: 2 } }).publish("x");
-      await own.cache("users", three).put("k", "v");
-      const counts = warnings.flatMap((text) => /exists with (\d) shard/.exec(text)?.[1] ?? []);
-      assertEquals(counts, ["3", "1"]);
+      const two = own.stream("parts", { create: { shards: 2 } });
+      await assertRejects(() => two.publish("x"), Error, "has 3 shard(s), but create asks for 2");
+      await assertRejects(() => own.cache("users", three).put("k", "v"), Error, "has 1 shard(s)");
       await admin.streams.delete("parts");
-      warnings.length = 0;
       await own.stream("parts", { create: { shards: 4 } }).publish("x");
       assertEquals([(await admin.streams.get("parts")).shards, warnings], [4, []]);
       assertThrows(() => own.queue("tasks", { create: { shards: 0 } }), Error, "1 to 1024");

@@ -162,7 +162,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
   }),
 
   "retention removes completed jobs but keeps an older dead job": onQueue(async (_, client) => {
-    using _warnings = captureWarnings(/create ignores retentionMs/, DEAD);
+    using _warnings = captureWarnings(DEAD);
     const queue = client.queue("events", { create: { retentionMs: 500 } });
     const dead = await queue.add("dead", { attempts: 1 });
     const done = await queue.addMany(numbers(20));
@@ -171,7 +171,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
       if (data === "dead" && mayFail) throw new Error("no such mailbox");
     });
     const again = client.queue("events", { create: { retentionMs: DAY_MS } });
-    assertEquals((await again.settings()).retentionMs, 500);
+    await assertRejects(() => again.settings(), Error, "was created with retentionMs: 500,");
     await poll(async () => !("data" in (await done.at(-1)!.info())!));
     const { data, error } = (await dead.info())!;
     assertEquals([data, error], ["dead", "Error: no such mailbox"]);

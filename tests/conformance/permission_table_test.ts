@@ -15,7 +15,7 @@ type Values = Readonly<Record<string, unknown>>;
 /** The requests that need no permission, or any one on their stream or cache. */
 const OPEN = words(`auth error extension topology producer_init publish_width deno.publish_resume
   stream_shards
-  cache_shards shard_owners`);
+  cache_shards shard_owners deno.limits deno.queue_create`);
 /** It lists only the groups of Kafka clients, so `kafka_lag_test.ts` checks it. */
 const KAFKA_GROUPS = "deno.kafka_groups";
 /** What an entry looks like, in the lists that leave out what the caller may not see. */

@@ -26,6 +26,7 @@ import "./client_timeouts_test.ts";
 import "./close_test.ts";
 import "./command_records_test.ts";
 import "./commit_test.ts";
+import "./create_test.ts";
 import "./development_test.ts";
 import "./distant_client_test.ts";
 import "./drain_test.ts";

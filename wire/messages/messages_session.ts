@@ -137,6 +137,30 @@ export interface CacheShardsViewMessage extends WithRequestId {
   readonly shards: number;
 }
 
+/** Asks for the limits of a stream or cache; answered by `deno.limits_view`. */
+export interface LimitsMessage extends AboutNamespace, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.limits";
+  /** Name of the stream or cache. */
+  readonly name: string;
+  /** Whether `name` is a stream or a cache. */
+  readonly kind: "stream" | "cache";
+}
+
+/** The limits that a stream or cache itself sets; none if this broker does not know it. */
+export interface LimitsViewMessage extends WithRequestId {
+  /** Message type. */
+  readonly type: "deno.limits_view";
+  /** Whether it is known to have the settings with which it was created. */
+  readonly as_created: boolean;
+  /** Whether it is a durable stream for which neither it nor the broker names a retention. */
+  readonly lacks_retention: boolean;
+  /** A stream's maximum age of a record. */
+  readonly max_age_seconds?: bigint;
+  /** The maximum size of a cache, or of each shard of a stream. */
+  readonly max_bytes?: bigint;
+}
+
 /** Asks who owns the shards of a stream or cache. */
 export interface ShardOwnersMessage extends AboutNamespace, WithRequestId {
   /** Message type. */

@@ -180,6 +180,17 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("if_unset", BOOL),
   ),
   message(
+    "deno.queue_create",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("stream", TEXT),
+    required("shard", U32),
+    required("request_id", U64),
+    required("group", TEXT),
+    optional("retention_ms", U64),
+    optional("dead_retention_ms", U64),
+  ),
+  message(
     "deno.queue_describe",
     required("tenant_id", TEXT),
     required("namespace", TEXT),

@@ -2,6 +2,7 @@
 // encoding order.
 
 import {
+  BOOL,
   JSON_VALUE,
   list,
   message,
@@ -89,6 +90,22 @@ export const SESSION_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
   ),
   message("cache_shards_view", required("shards", U32), required("request_id", U64)),
+  message(
+    "deno.limits",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("name", TEXT),
+    required("kind", KIND),
+    required("request_id", U64),
+  ),
+  message(
+    "deno.limits_view",
+    required("request_id", U64),
+    required("as_created", BOOL),
+    required("lacks_retention", BOOL),
+    optional("max_age_seconds", U64),
+    optional("max_bytes", U64),
+  ),
   message(
     "shard_owners",
     required("tenant_id", TEXT),

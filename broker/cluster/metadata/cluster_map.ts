@@ -8,6 +8,7 @@ import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import {
   type CatalogFile,
   effectiveRetention,
+  type JobRetention,
   type KafkaSettings,
   kafkaSettingsOf,
   type ListedStream,
@@ -42,6 +43,8 @@ export interface ControlPlaneStream extends KafkaSettings {
   };
   readonly cleanup_policy?: "compact";
   readonly original_incarnation?: number;
+  readonly job_retention?: JobRetention;
+  readonly as_created?: boolean;
 }
 
 /** The fields that a broker uses of a cache in the control plane's catalog. */
@@ -52,6 +55,7 @@ export interface ControlPlaneCache {
   readonly shards: number;
   /** The size above which entries are evicted. */
   readonly max_bytes?: number | null;
+  readonly as_created?: boolean;
   readonly incarnation?: number;
   /** Whether a write is acknowledged by the leader alone or by a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
@@ -428,6 +432,8 @@ function listedStream(stream: ControlPlaneStream): ListedStream {
     retention: retentionPolicy(stream.retention),
     ...stream.cleanup_policy === "compact" && { isCompact: true },
     ...kafka && { kafka },
+    ...stream.job_retention && { jobRetention: stream.job_retention },
+    ...stream.as_created && { isAsCreated: true },
   };
 }
 
@@ -440,6 +446,7 @@ function cacheDefinition(listed: ControlPlaneCache) {
     cache,
     shards,
     ...limit,
+    ...listed.as_created && { isAsCreated: true },
     ...incarnationOf(listed),
   } satisfies CacheDefinition;
 }

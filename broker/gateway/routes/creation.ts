@@ -14,10 +14,10 @@ export const SHARDS: z.ZodOptional<z.ZodInt> = z.int().min(1).max(1024).optional
 const WANTED = z.strictObject({ shards: SHARDS }).meta({ title: "NewResource" });
 const FOUND = z.object({ shards: z.int() }).meta({ title: "Resource" });
 
-/** Creates a stream or cache unless it exists, and resolves to its shard count. */
+/** Creates a stream, cache or queue unless it exists, and resolves to its shard count. */
 export async function ensureResource(
   { client, felix }: Pick<Call, "client" | "felix">,
-  kind: "stream" | "cache",
+  kind: "stream" | "cache" | "queue",
   name: string,
   shards: number | undefined,
 ): Promise<number> {

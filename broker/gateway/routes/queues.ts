@@ -26,13 +26,13 @@ const LIMITS = {
   backoff: BACKOFF.optional(),
   attempts: LIMIT.describe("Deliveries before a job is dead."),
   resultTtlMs: LIMIT.describe("How long the state and result of a finished job are retained."),
-  retentionMs: LIMIT.describe("How long finished jobs stay on disk."),
+  retentionMs: LIMIT.describe("How long finished jobs stay on disk; seven days for a new queue."),
   deadRetentionMs: LIMIT.describe("How long dead jobs are retained."),
 };
 
 /** Not `null` in place of a value: generated Go clients send that for every member left unset. */
 const RESET = z.array(z.enum(Object.keys(LIMITS)).meta({ title: "QueueLimit" })).optional()
-  .describe("Settings that return to their default.");
+  .describe("Settings that return to their default. For `retentionMs`, it removes the limit.");
 
 const SETTINGS = z.object({ ...LIMITS, paused: z.boolean() }).meta({ title: "QueueSettings" });
 
@@ -54,7 +54,7 @@ const put = route({
     // Check the settings first, so that a refused request creates nothing.
     limitsOf(change as object, 0, shards ?? 1);
     if (shards !== undefined) {
-      await ensureResource({ client, felix }, "stream", params["queue"]!, shards);
+      await ensureResource({ client, felix }, "queue", params["queue"]!, shards);
     }
     const queue = client.queue(params["queue"]!, { namespace: felix.name, group, create: true });
     const inForce = await queue.configure(change as object).catch((error) => {

@@ -5,6 +5,8 @@ import { isHiddenNamespace } from "@felix/service";
 import { FEATURE_HI_ACK_DURABILITY } from "@felix/wire";
 import type {
   CacheShardsMessage,
+  LimitsMessage,
+  LimitsViewMessage,
   Message,
   ShardOwnersMessage,
   StreamShardsMessage,
@@ -12,6 +14,8 @@ import type {
 } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
 import type { Grants } from "../../auth/grants.ts";
+import { UNLIMITED } from "../../catalog/catalog_file.ts";
+import { lacksRetention } from "../../catalog/served_shards.ts";
 import { ackDurability } from "../streams/ack_durability.ts";
 import type { BrokerContext } from "../context.ts";
 import { offersHigh } from "../negotiation.ts";
@@ -23,7 +27,8 @@ export type Query =
   | TopologyMessage
   | StreamShardsMessage
   | CacheShardsMessage
-  | ShardOwnersMessage;
+  | ShardOwnersMessage
+  | LimitsMessage;
 
 /**
  * The refusal for a query about a stream or cache that this broker does not serve, but must not
@@ -35,7 +40,7 @@ export function queryRefusal(
   query: Query,
 ): Refusal | null {
   if (query.type === "topology") return null;
-  const [kind, name] = query.type === "shard_owners"
+  const [kind, name] = "kind" in query
     ? [query.kind, query.name]
     : query.type === "stream_shards"
     ? ["stream", query.stream] as const
@@ -85,7 +90,37 @@ export function answerQuery(context: BrokerContext, client: ClientInfo, query: Q
       );
       return { type: "shard_owners_view", owners, request_id };
     }
+    case "deno.limits":
+      return {
+        type: "deno.limits_view",
+        request_id: query.request_id,
+        ...limitsOf(context, grants, query),
+      };
   }
+}
+
+function limitsOf(
+  context: BrokerContext,
+  grants: Grants,
+  { kind, tenant_id: tenant, namespace, name }: LimitsMessage,
+): Omit<LimitsViewMessage, "type" | "request_id"> {
+  const { streams, caches, shards } = context.catalog;
+  const unknown = { as_created: false, lacks_retention: false };
+  if (find(context, grants, kind, tenant, namespace, name) === undefined) return unknown;
+  if (kind === "cache") {
+    const { isAsCreated = false, maxBytes } = caches.find(tenant, namespace, name) ?? {};
+    return { ...unknown, as_created: isAsCreated, ...maxBytes && { max_bytes: BigInt(maxBytes) } };
+  }
+  const policy = shards.policyOf({ tenant, namespace, name });
+  const { maxAgeMicros, maxBytes } = policy.ownRetention ?? {};
+  const isDurable = streams.find(tenant, namespace, name)?.definition.durable === true;
+  const sent = (limit: number): bigint => BigInt(Math.min(Math.round(limit), UNLIMITED));
+  return {
+    as_created: policy.isAsCreated ?? false,
+    lacks_retention: isDurable && lacksRetention(policy),
+    ...maxAgeMicros && { max_age_seconds: sent(maxAgeMicros / 1_000_000) },
+    ...maxBytes && { max_bytes: sent(maxBytes) },
+  };
 }
 
 function find(

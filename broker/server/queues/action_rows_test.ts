@@ -13,7 +13,7 @@ const NOT_ACTIONS = {
     deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake`,
   "does not depend on the job's state, and leaves it unchanged": "deno.job_report deno.job_hold",
   "concerns a whole group or a schedule": `group_seek group_delete deno.queue_configure
-    deno.group_join deno.group_update
+    deno.group_join deno.group_update deno.queue_create
     deno.schedule_put deno.schedule_set deno.schedule_set_strict deno.schedule_upsert
     deno.schedule_delete deno.schedule_promote deno.queue_throttle`,
 };

@@ -1,29 +1,31 @@
-// Create-or-get for streams and caches. Immutable settings must match the request; mutable ones may
-// have been changed since creation.
+// Create-or-get for streams and caches. The settings that are fixed at creation must match the
+// request. The others must match only while they are known to be those of the creation.
 
 import { AdminError } from "./admin_error.ts";
-import type { Rest } from "./rest.ts";
 
-/** The settings that decide whether acknowledged data survives. */
-interface Guarantees {
+interface Replicated {
+  readonly name: string;
   readonly replicationFactor?: number;
-  readonly consistency?: string;
-  readonly durable?: boolean;
-  readonly maxBytes?: number | null;
+}
+
+/** The settings that `ensure` compares. */
+interface Compared<Name> {
+  readonly kind: "stream" | "cache";
+  readonly fixed: readonly Name[];
+  readonly changeable: readonly Name[];
 }
 
 /**
  * Calls `create`, or `get` if the resource exists.
- * @throws {AdminError} `conflict` when a requested setting in `immutable` differs, or there are
- * fewer replicas than requested
+ * @throws {AdminError} `conflict` when a compared setting differs, or there are fewer replicas than
+ * requested
  */
 export async function ensured<
-  Spec extends Guarantees & { readonly name: string },
-  Info extends Guarantees,
+  Spec extends Replicated,
+  Info extends Replicated & { readonly asCreated?: boolean },
 >(
-  rest: Rest,
   spec: Spec,
-  immutable: readonly (keyof Spec & keyof Info & string)[],
+  { kind, fixed, changeable }: Compared<keyof Spec & keyof Info & string>,
   create: (spec: Spec) => Promise<Info>,
   get: () => Promise<Info>,
 ): Promise<Info> {
@@ -33,22 +35,30 @@ export async function ensured<
     if (!(error instanceof AdminError) || error.code !== "conflict") throw error;
   }
   const info = await get();
-  const other = immutable.filter((member) =>
-    spec[member] !== undefined && `${spec[member]}` !== `${info[member]}`
-  );
+  const differ = (name: keyof Spec & keyof Info & string) =>
+    differencesOf(name, info[name], spec[name]);
+  const lasting = fixed.flatMap(differ);
+  const others = info.asCreated ? changeable.flatMap(differ) : [];
   if ((info.replicationFactor ?? 1) < (spec.replicationFactor ?? 1)) {
-    other.push("replicationFactor");
+    others.push(...differ("replicationFactor"));
   }
-  if (other.length === 0) {
-    for (const member of ["consistency", "durable", "maxBytes"] as const) {
-      if (spec[member] === undefined || spec[member] === info[member]) continue;
-      rest.warn(
-        `${spec.name} exists with ${member} ${info[member] ?? "none"}, not ${spec[member]}`,
-      );
-    }
-    return info;
-  }
+  if (lasting.length + others.length === 0) return info;
+  const remedy = lasting.length > 0
+    ? "Name the settings that it has, or use a new name"
+    : `To change them, call update, or run \`felix ${kind} update ${spec.name}\``;
   const message = `${spec.name} exists with different settings: ` +
-    other.map((member) => `${member} ${info[member]}, not ${spec[member]}`).join(", ");
+    `${[...lasting, ...others].join(", ")}. ${remedy}`;
   throw new AdminError(409, "conflict", { message, operation: "ensure", resource: spec.name });
+}
+
+/** Describes each value in `wanted` that is not the one in `found`. */
+function differencesOf(name: string, found: unknown, wanted: unknown): string[] {
+  if (wanted === undefined) return [];
+  if (typeof wanted === "object" && wanted !== null) {
+    return Object.entries(wanted).flatMap(([member, value]) =>
+      differencesOf(`${name}.${member}`, Reflect.get(found ?? {}, member), value)
+    );
+  }
+  const text = (value: unknown): string => `${value ?? "none"}`;
+  return text(found) === text(wanted) ? [] : [`${name} ${text(found)}, not ${text(wanted)}`];
 }

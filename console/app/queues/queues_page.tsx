@@ -4,6 +4,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { useScope } from "../scope.ts";
+import { CreateStream } from "../streams/stream_actions.tsx";
 import { Catalog, CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { Heading } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
@@ -36,15 +37,15 @@ function QueueList(): JSX.Element {
   );
   return (
     <>
-      <Heading title="Queues" />
+      <Heading title="Queues">
+        <CreateStream kind="queue" onDone={streams.reload} />
+      </Heading>
       <Catalog
         noun="queue"
         title="Queues and consumer groups"
         query={streams}
         link={(name) => link("queues", name)}
-        empty={
-          <Empty title="No queues yet" advice="A queue needs a durable stream: create one first." />
-        }
+        empty={<Empty title="No queues yet" advice="Create one, or choose another namespace." />}
       >
         {(rows) => <Groups streams={rows.map(({ name }) => name)} />}
       </Catalog>

@@ -6,14 +6,16 @@ import { useScope } from "../scope.ts";
 import { Action, flag } from "../ui/action.tsx";
 import { CONSISTENCIES, initialConsistency, namedConsistency } from "./consistency.ts";
 
-/** The dialog that creates a stream; it asks for the name and the settings fixed at creation. */
-export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
+/** The dialog that creates a stream or queue, with the settings that are fixed at creation. */
+export function CreateStream(
+  { kind = "stream", onDone }: { kind?: "stream" | "queue"; onDone: () => void },
+): JSX.Element {
   const { admin, command } = useScope();
   return (
     <Action
-      label="Create stream"
+      label={`Create ${kind}`}
       needs={[["stream.create"]]}
-      title="Create a stream"
+      title={`Create a ${kind}`}
       tone="primary"
       fields={{
         name: { label: "Name" },
@@ -28,13 +30,14 @@ export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
       }}
       command={({ name, shards, replicas, consistency }) =>
         command(
-          ...["stream", "create", name || "NAME", ...flag("shards", shards)],
+          ...[kind, "create", name || "NAME", ...flag("shards", shards)],
           ...flag("replication-factor", replicas),
           ...flag("consistency", consistency.replace("default", "")),
         )}
       run={async ({ name, shards, replicas, consistency }) => {
         await admin.streams.create({
           name,
+          kind,
           shards: Number(shards),
           ...replicas && { replicationFactor: Number(replicas) },
           ...namedConsistency(consistency),

@@ -17,6 +17,7 @@ import { keyOf } from "../../state/table.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, IssuerBody, PolicyBody, Text } from "../auth_schemas.ts";
 import { ApiError } from "../errors.ts";
+import { mayUseLevel8 } from "../../state/command_level.ts";
 import { overCluster } from "../guards.ts";
 import { checkCreateActions } from "./credential_routes.ts";
 import { awaitInitialBrokers } from "./resource_routes.ts";
@@ -211,7 +212,8 @@ function restoredResource(
     { tenant: given.tenant_id, namespace: given.namespace },
     given as Stream | Cache,
   );
-  const resource = settings as Stream | Cache;
+  const { as_created: __, job_retention: ___, ...older } = settings as Partial<Stream>;
+  const resource = (mayUseLevel8(context.store.state) ? settings : older) as Stream | Cache;
   // The default routing is never stored.
   if ("stream" in resource && resource.routing === "modulo") {
     delete (resource as { routing?: string }).routing;

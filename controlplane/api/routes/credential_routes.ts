@@ -20,7 +20,7 @@ import { hashSecret, isOneOfSecrets } from "../../auth/refresh_secret.ts";
 import { Refused } from "../../auth/refusal.ts";
 import type { Credential } from "../../model/records.ts";
 import { Name } from "../../model/schemas.ts";
-import { allowsCreateActions, hasCreateAction } from "../../state/command_level.ts";
+import { hasCreateAction, mayUseLevel8 } from "../../state/command_level.ts";
 import { keyOf } from "../../state/table.ts";
 import { barrierWithin, StoreUnavailable } from "../../store/metadata_store.ts";
 import type { MetadataStore } from "../../store/metadata_store.ts";
@@ -221,7 +221,7 @@ export async function checkCreateActions(
 ): Promise<void> {
   if (!hasCreateAction(permissions)) return;
   await store.barrier();
-  if (allowsCreateActions(store.state)) return;
+  if (mayUseLevel8(store.state)) return;
   const message = "stream.create and cache.create are not enabled for credentials: " +
     `run felix feature finalize ${CREATE_ACTIONS_FEATURE}`;
   throw new ApiError(409, "not_finalized", message);

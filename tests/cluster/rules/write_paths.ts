@@ -286,7 +286,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
       deno.queue_events deno.queue_describe deno.queue_list deno.schedule_list deno.kafka_groups
       deno.kafka_ends topology stream_shards cache_shards shard_owners shard_inspect
       subscriptions_list deno.broker_stats deno.backup_list deno.backup_open deno.job_finished
-      deno.dependency_read deno.dependency_scan`,
+      deno.dependency_read deno.dependency_scan deno.limits`,
     http: `getEntry getCounter readRecords followRecords getJob listJobs countJobs getQueueSettings
       listSchedules`,
     kafka: `Fetch ListOffsets Metadata OffsetFetch FindCoordinator DescribeGroups ListGroups
@@ -321,7 +321,8 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     http: "touchEntry",
   },
   "is administration": {
-    native: "group_configure deno.group_update deno.queue_configure deno.restore_open",
+    native: `group_configure deno.group_update deno.queue_configure deno.queue_create
+      deno.restore_open`,
     http: "putStream putCache putQueue pauseQueue resumeQueue",
     kafka: "CreateTopics AlterConfigs IncrementalAlterConfigs",
   },
