@@ -50,7 +50,8 @@ tenants:
 \`shards\` is 1 to 1024, and \`routing\` is \`modulo\` or \`jump_hash\`. With
 \`FELIX_DURABLE_STORAGE_DIR\`, a stream is durable unless it has \`durable: false\`. Without that
 directory, streams are in memory and \`durable: true\` is refused. A stream with
-\`cleanup_policy: compact\` keeps every record, whatever the retention.
+\`cleanup_policy: compact\` keeps every record, whatever the retention. With
+\`job_retention: {}\`, a stream is a queue that removes its finished jobs after seven days.
 
 On SIGHUP the file is reloaded: new entries are
 added, missing ones are removed, and a changed shard count, routing or durability is refused and

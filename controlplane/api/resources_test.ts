@@ -22,7 +22,7 @@ Deno.test("creating a stream is idempotent for identical settings", async () => 
   const { incarnation } = made.body;
   assertEquals(Number.isSafeInteger(incarnation) && incarnation > 0, true);
   const place = { tenant_id: "t1", namespace: "ns", replication_factor: 1, retention };
-  const stream = { ...place, ...STREAM, incarnation };
+  const stream = { ...place, ...STREAM, as_created: true, incarnation };
   assertEquals(made, { status: 201, body: stream });
   assertEquals(await api.ask(`POST ${PATH}/streams`, all, STREAM), { status: 200, body: stream });
   const other = await api.ask(`POST ${PATH}/streams`, all, { ...STREAM, shards: 2 });
@@ -40,7 +40,8 @@ Deno.test("creating a stream is idempotent for identical settings", async () => 
   const unchanged = { shards: STREAM.shards, routing: "modulo", region: null };
   const patch = { retention: { max_age_seconds: 60 }, ...unchanged };
   const patched = await api.ask(`PATCH ${PATH}/streams/orders`, all, patch);
-  const changed = { ...stream, retention: { ...retention, max_age_seconds: 60 } };
+  const longer = { ...retention, max_age_seconds: 60 };
+  const changed = { ...stream, as_created: false, retention: longer };
   assertEquals(patched, { status: 200, body: changed });
   assertEquals((await api.ask(`GET ${PATH}/streams`, all)).body, { items: [changed] });
   assertEquals((await api.ask(`DELETE ${PATH}/streams/orders`, all)).status, 204);

@@ -2,7 +2,7 @@
 // its finished jobs (spec/client.md §19, spec/jobs.md §4.1).
 
 import { type FelixClient, InvalidArgumentError } from "@felix/client";
-import { socketIoAdapter } from "@felix/client/socket.io";
+import { socketIoAdapter } from "@felix/client/socket-io";
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { startFelix } from "../../testing.ts";
 import { connectTo } from "../support/dev_client.ts";
@@ -145,7 +145,7 @@ testWithPermissions("what is created is compared until it is updated", async () 
   await admin.streams.create({ name: "own", kind: "queue", retention: { maxAgeSeconds: 60 } });
   const queues = [
     ["plain", true, 7 * DAY],
-    ["wide", { shards: 2 }, 7 * DAY],
+    ["halves", { shards: 2 }, 7 * DAY],
     ["dead", { deadRetentionMs: DAY }, 7 * DAY],
     ["admin", false, 7 * DAY],
     ["all", { retentionMs: null }, null],

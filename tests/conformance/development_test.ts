@@ -189,13 +189,14 @@ testWithPermissions("what the command line creates in dev survives a restart", a
     assertMatch(await shell.type("felix cluster status"), /^A single development broker/);
     await shell.type("felix queue create sms --shards 2; felix job create sms 1");
     assertMatch(await shell.type("felix queue show sms"), /^waiting +1$[^]*^group +workers$/m);
-    await shell.type("felix queue delete sms --yes");
+    await shell.type("felix queue delete sms --yes; felix queue create later");
   });
   await whileServing("--memory", async () => {
     assertMatch(await shell.type("felix stream create brief 2>&1"), /--memory[^]*durable +no/);
   });
   await whileServing("", async () => {
     assertEquals(await shell.type(`NO_COLOR=1 ${deno} program.ts`), "kept\n2\n");
+    assertMatch(await shell.type("felix queue show later"), /^retention_ms +604800000$/m);
     assertEquals(await shell.type(`${deno} --deny-env program.ts client`), "kept\n");
     const admin = new AdminClient(
       (configFromEnv({ FELIX_DEV_FILE }) as ConnectOptions).controlPlane,

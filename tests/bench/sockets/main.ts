@@ -51,7 +51,8 @@ await runBenchmark(async (stop) => {
     transport: "tcp",
   });
   await using resources = new AsyncDisposableStack();
-  const [streams, caches] = [[{ name: "events", durable: true }], [{ name: "sessions" }]];
+  const streams = [{ name: "events", durable: true, retention: { max_age_seconds: 600 } }];
+  const caches = [{ name: "sessions" }];
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
   const env = { FELIX_DURABLE_FSYNC_MODE: "on_commit" };
   const broker = resources.use(await DevBroker.start({ durable: true, catalog, env }));

@@ -23,6 +23,9 @@ export const REMOVED_NAMES: readonly string[] = [
   "shardClosed",
 ];
 
+const RETAINED = ", retention: { max_age_seconds: 600 }";
+const BROKER_RETENTION = 'FELIX_DURABLE_RETENTION_SECONDS: "3600"';
+
 /** The renames of `docs/upgrades.md` that the release's programs need: a pattern, and the name. */
 export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\bjob add (?=events|sms)/g, "job create "],
@@ -30,6 +33,13 @@ export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\b(?:Locking|Full|Iterable)(CacheHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
   [/\bBatch(GroupHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
   [/\bWorkflowJob\b(?=.* from "@felix)/g, "HandlerJob as $&"],
+  // The stream of the Socket.IO adapter needs a retention.
+  [/(?<=\[\[\{ name: "events", durable: true)(?= \}\], \[\{ name: "sessions")/g, RETAINED],
+  [/(?<="the Socket.IO adapter", \{ durable: true, env)/g, `: { ...env, ${BROKER_RETENTION} }`],
+  [
+    /(?<=ReplicatedCluster\.start\()(?:\{ (ids: \["b0"\]) \})?(?=\);\n.*createStream\("events"\))/g,
+    `{ settings: { ${BROKER_RETENTION} }, $1 }`,
+  ],
 ];
 
 export const DIFFERENCES: readonly Difference[] = [
@@ -71,6 +81,18 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "a worker before 0.7.0 gets a step's bytes in its own form, or no steps",
     why: "Workers before 0.11.0 are no longer served; upgrade them with the brokers.",
   },
+  ...[
+    "`create` warns once of a retention that it does not apply",
+    "`create` fails no call that the token allows",
+    "a limit is set at creation, and changed only by an update",
+    "retention removes completed jobs but keeps an older dead job",
+    "cleans up when stopped ... the retention of `create` applies only to a new stream",
+    "cleans up when stopped ... `create` gives shards, and warns if there is another count",
+  ].map((test) => ({
+    test,
+    isInClient: true as const,
+    why: "It expects `create` to ignore a setting, or to warn of it.",
+  })),
   {
     test: "a token's filter takes names literally, and a prefix is warned of",
     isInClient: true,

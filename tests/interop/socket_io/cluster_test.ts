@@ -10,10 +10,11 @@ import { type Browser, onFelix, sessionsStored, World } from "./world.ts";
 Deno.test.sanitizer({ ops: false, resources: false });
 
 const BROADCASTS = 10_000;
+const settings = { FELIX_DURABLE_RETENTION_SECONDS: "3600" };
 const OPTIONS = { connectionStateRecovery: {} };
 
 Deno.test("10,000 broadcasts arrive once and in order through a leader kill", async () => {
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ settings });
   await cluster.createStream("events");
   await cluster.createCache("sessions");
   await using client = await cluster.connect();
@@ -61,7 +62,7 @@ Deno.test("10,000 broadcasts arrive once and in order through a leader kill", as
 });
 
 Deno.test("servers continue on a recreated stream, where old offsets recover nothing", async () => {
-  await using cluster = await ReplicatedCluster.start({ ids: ["b0"] });
+  await using cluster = await ReplicatedCluster.start({ ids: ["b0"], settings });
   await cluster.createStream("events");
   await cluster.createCache("sessions");
   await using client = await cluster.connect();

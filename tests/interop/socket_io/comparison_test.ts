@@ -126,7 +126,8 @@ async function observe(adapter: AdapterMaker, stored?: () => Promise<void>): Pro
 Deno.test.sanitizer({ ops: false, resources: false });
 
 Deno.test("the Socket.IO adapter gives the expected observations", async () => {
-  const [streams, caches] = [[{ name: "events", durable: true }], [{ name: "sessions" }]];
+  const streams = [{ name: "events", durable: true, retention: { max_age_seconds: 600 } }];
+  const caches = [{ name: "sessions" }];
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
   await using broker = await DevBroker.start({ durable: true, catalog });
   await using client = await connectTo(broker);

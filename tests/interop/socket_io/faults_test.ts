@@ -54,7 +54,7 @@ const namesOf = ({ events }: Browser) => events.map(([name]) => name);
 
 /** For 64 MiB, which every server reads. */
 const BULK = { deadlineMs: 120_000 };
-const env = { FELIX_MAX_FRAME_BYTES: `${2 * 2 ** 20}` };
+const env = { FELIX_MAX_FRAME_BYTES: `${2 * 2 ** 20}`, FELIX_DURABLE_RETENTION_SECONDS: "3600" };
 
 testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
   "all clients get concurrent broadcasts in the log's order": scene(async ({ world }) => {

@@ -229,7 +229,8 @@ class Run {
 
 Deno.test("three servers behave as one with the default adapter", async (test) => {
   const first = Number(Deno.env.get("SOCKET_IO_SEED") ?? TEST_SEED);
-  const [streams, caches] = [[{ name: "events", durable: true }], [{ name: "sessions" }]];
+  const streams = [{ name: "events", durable: true, retention: { max_age_seconds: 600 } }];
+  const caches = [{ name: "sessions" }];
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
   await using broker = await DevBroker.start({ durable: true, catalog });
   await using client = await connectTo(broker);
