@@ -197,6 +197,7 @@ testWithPermissions("what the command line creates in dev survives a restart", a
   await whileServing("", async () => {
     assertEquals(await shell.type(`NO_COLOR=1 ${deno} program.ts`), "kept\n2\n");
     assertMatch(await shell.type("felix queue show later"), /^retention_ms +604800000$/m);
+    await shell.type("felix queue delete later --yes");
     assertEquals(await shell.type(`${deno} --deny-env program.ts client`), "kept\n");
     const admin = new AdminClient(
       (configFromEnv({ FELIX_DEV_FILE }) as ConnectOptions).controlPlane,

@@ -47,6 +47,14 @@ Deno.test("queues are managed over HTTP with the development token", async (test
     assertEquals((await api("PUT caches/plain")).json, { shards: 1 });
   });
 
+  await test.step("a new queue keeps finished jobs for seven days, until a reset", async () => {
+    const retentionOf = async (name: string, body?: object) =>
+      (await api(`PUT queues/${name}`, body)).json.retentionMs;
+    for (const name of ["new", "tasks"]) assertEquals(await retentionOf(name), 604_800_000);
+    assertEquals(await retentionOf("pieces"), undefined);
+    assertEquals(await retentionOf("tasks", { reset: ["retentionMs"] }), undefined);
+  });
+
   await test.step("a paused queue delivers nothing until it is resumed", async () => {
     assertEquals(await code("POST queues/new/pause"), "204");
     assertEquals((await api("GET queues/new/settings")).json.paused, true);

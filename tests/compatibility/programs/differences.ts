@@ -38,7 +38,7 @@ export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/(?<="the Socket.IO adapter", \{ durable: true, env)/g, `: { ...env, ${BROKER_RETENTION} }`],
   [
     /(?<=ReplicatedCluster\.start\()(?:\{ (ids: \["b0"\]) \})?(?=\);\n.*createStream\("events"\))/g,
-    `{ settings: { ${BROKER_RETENTION} }, $1 }`,
+    `{ settings: { brokers: { ${BROKER_RETENTION} } }, $1 }`,
   ],
 ];
 

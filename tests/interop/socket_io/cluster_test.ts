@@ -10,7 +10,7 @@ import { type Browser, onFelix, sessionsStored, World } from "./world.ts";
 Deno.test.sanitizer({ ops: false, resources: false });
 
 const BROADCASTS = 10_000;
-const settings = { FELIX_DURABLE_RETENTION_SECONDS: "3600" };
+const settings = { brokers: { FELIX_DURABLE_RETENTION_SECONDS: "3600" } };
 const OPTIONS = { connectionStateRecovery: {} };
 
 Deno.test("10,000 broadcasts arrive once and in order through a leader kill", async () => {
