@@ -38,6 +38,7 @@ async function catalog(admin: AdminClient): Promise<void> {
     delivery: "atLeastOnce",
     durable: true,
     keyMapping: "modulo",
+    asCreated: true,
     ...spec,
     retention: { maxAgeSeconds: 60, maxSizeBytes: null },
   });
