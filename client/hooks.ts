@@ -2,7 +2,6 @@
 // logged once and ignored (spec/client.md §16).
 
 import type { FelixError } from "./errors/felix_error.ts";
-import { OptionNames, printWarning } from "./internal/option_names.ts";
 import type { Offset } from "./types.ts";
 
 /** Structured fields of a log line; the names are stable. */
@@ -92,14 +91,16 @@ export interface ClientHooks {
   onTokenRefresh?(info: { expiresAt: Date | null; error?: Error }): void;
 }
 
+/** Maximum different messages of `warnOnce`, which bounds memory and output. */
+const MAX_WARNINGS = 100;
+
 /** Calls hooks and the logger, catching their exceptions. */
 export class HookRunner {
-  /** Warns about unknown options. */
-  readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
   status: ClientStatus = { state: "disconnected", error: null };
   readonly #hooks: ClientHooks;
   readonly #logger: FelixLogger | undefined;
   readonly #client: LogFields;
+  readonly #warned = new Set<string>();
   readonly #complained = new Set<string>();
 
   /** Hook failures go to `logger`; every line includes `clientName` if it is set. */
@@ -141,6 +142,13 @@ export class HookRunner {
     else this.log("warn", message);
   }
 
+  /** Like `warn`, but once for each message. */
+  readonly warnOnce = (message: string): void => {
+    if (this.#warned.has(message) || this.#warned.size >= MAX_WARNINGS) return;
+    this.#warned.add(message);
+    this.warn(message);
+  };
+
   /** Writes a log line if there is a logger. */
   log(level: keyof FelixLogger, message: string, fields?: LogFields): void {
     if (this.#logger === undefined) return;
@@ -150,4 +158,12 @@ export class HookRunner {
       // A logger that throws must not take a connection down with it.
     }
   }
+}
+
+/** Emits a process warning about API misuse; used when there is no logger. */
+export function printWarning(message: string): void {
+  // Use the global instead of an import: the admin client also runs in browsers, which have no
+  // `process`.
+  const runtime = globalThis as { process?: { emitWarning?(text: string, type: string): void } };
+  runtime.process?.emitWarning?.(message, "FelixWarning");
 }

@@ -1,10 +1,10 @@
 // Client for the control plane's REST API, grouped by resource. It needs only `fetch`.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
-import { typeOf } from "../internal/option_names.ts";
+import { checkOptions, typeOf } from "../internal/option_names.ts";
 import { currentRoots, fetchFollowing } from "../token/current_roots.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
-import { printWarning } from "../internal/option_names.ts";
+import { printWarning } from "../hooks.ts";
 import type { Known } from "../internal/option_names.ts";
 import { credentialTokens, readCredentials } from "../token/credentials.ts";
 import type { CredentialsSource } from "../token/credentials.ts";
@@ -173,7 +173,7 @@ export class AdminClient implements Disposable {
     const { namespace = "default", caCerts, token } = options;
     this.#trusting = caCerts === undefined ? null : fetchFollowing(currentRoots(caCerts, token));
     const rest = restOf(options, this.#trusting);
-    rest.optionNames.check("AdminClient", options, OPTIONS);
+    checkOptions("AdminClient", options, OPTIONS);
     this.#rest = rest;
     this.tenants = tenantsOver(rest);
     this.namespaces = namespacesOver(rest);

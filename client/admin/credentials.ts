@@ -2,6 +2,7 @@
 
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
+import { checkOptions } from "../internal/option_names.ts";
 
 /** A credential, without its secret. */
 export interface CredentialInfo {
@@ -54,12 +55,12 @@ export function credentialsOver(rest: Rest): CredentialAdmin {
   return {
     list: () => rest.pages(ALL),
     get: async (name) => await rest.get(pathOf(ALL, name)),
-    create: (body) => {
-      rest.optionNames.check("credentials.create", body, { name: true, permissions: true });
-      return rest.change("POST", ALL, { body });
+    create: async (body) => {
+      checkOptions("credentials.create", body, { name: true, permissions: true });
+      return await rest.change("POST", ALL, { body });
     },
     rotate: async (name, body = {}) => {
-      rest.optionNames.check("credentials.rotate", body, { graceSeconds: true });
+      checkOptions("credentials.rotate", body, { graceSeconds: true });
       return await rest.change("POST", pathOf(ALL, name, "rotate"), { body });
     },
     delete: async (name) => await rest.change("DELETE", pathOf(ALL, name)),

@@ -136,7 +136,7 @@ const KEEPS_CLASS =
 
 /** Methods that send no request of their own: they are local, or made of the rows above. */
 const WITHOUT_REQUEST: Record<keyof Handles, string> = {
-  stream: "publishMany batcher writable group",
+  stream: "publishMany batcher writable group lacksRetention",
   cache: "putVersioned getOrMiss getOrSet withLock tryLock",
   counters: "",
   producer: "resolve close newId stop end",
@@ -207,7 +207,7 @@ test("every operation rejects an option that it would ignore, and sends nothing"
   const before = received;
   const { read, repeatable, once } = ROWS;
   const { "claim.extendToTimeout": _, "group.sendRedrive": __, ...writes } = repeatable;
-  for (const [name, run] of Object.entries({ ...read, ...writes, ...once })) {
+  for (const run of Object.values({ ...read, ...writes, ...once })) {
     // The call is outside `assertRejects`, because it must not throw.
     const call = run(handles, { timeout: 5 } as CallOptions, "v");
     await assertRejects(() => call, InvalidArgumentError, "has no option timeout");

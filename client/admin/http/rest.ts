@@ -4,7 +4,6 @@
 
 import { firstToAnswer } from "../../connection/first_to_answer.ts";
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { OptionNames } from "../../internal/option_names.ts";
 import { claimsOf } from "../../token/token_life.ts";
 import type { TokenProvider } from "../../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
@@ -58,8 +57,6 @@ export type Change = "POST" | "PATCH" | "DELETE";
 /** The control plane's REST API. */
 export class Rest {
   readonly #options: RestOptions;
-  /** Warns about unknown option names. */
-  readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
   #urls: readonly string[];
   /** Index in `#urls` of the member that receives the next request. */
   #at = 0;
@@ -87,10 +84,6 @@ export class Rest {
   }
 
   /** Tells the caller about a setting that has no effect. */
-  warn(message: string): void {
-    this.#options.warn?.(message);
-  }
-
   /** Sends a GET request, failing over between members. */
   get<Answer>(path: string, ask: Ask = {}): Promise<Answer> {
     return this.repeatable("GET", path, ask);

@@ -20,6 +20,7 @@ import type { Caller, HandlerRun } from "./handler_run.ts";
 import { formsOf } from "./job_form.ts";
 import { decodeResult, encodeResult, lostResult } from "./step_result.ts";
 import type { Entry } from "./step_store.ts";
+import { checkOptions } from "../../internal/option_names.ts";
 
 const OPERATION = "job.step";
 const MAX_ATTEMPTS = 100;
@@ -80,9 +81,9 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
 }
 
 /** A step's own options over those of its worker. @throws {InvalidArgumentError} */
-function withDefaults({ worker: { link, steps = NO_OPTIONS } }: HandlerRun, own?: StepOptions) {
+function withDefaults({ worker: { steps = NO_OPTIONS } }: HandlerRun, own?: StepOptions) {
   if (own === undefined) return steps;
-  link.core.hooks.optionNames.check(OPERATION, own, known.STEP);
+  checkOptions(OPERATION, own, known.STEP);
   const given = Object.entries(own).filter(([, value]) => value !== undefined);
   return checkStepOptions({ ...steps, ...Object.fromEntries(given) }, OPERATION);
 }

@@ -17,6 +17,7 @@ import * as children from "./children.ts";
 import type { HandlerRun, Settled } from "./handler_run.ts";
 import { decodeSent } from "./sent_value.ts";
 import { type Entry, stepLimit } from "./step_store.ts";
+import { checkOptions } from "../../internal/option_names.ts";
 
 export async function runSleep(run: HandlerRun, name: string, delayMs: number): Promise<void> {
   const { store, order } = run;
@@ -38,7 +39,7 @@ export async function runWaitFor<Value>(
 ): Promise<Value | undefined> {
   const { store, order, worker: { link } } = run;
   refuse(typeof options === "object" ? null : "pass { timeoutMs }", "job.waitFor");
-  link.core.hooks.optionNames.check("job.waitFor", options, known.WAIT_FOR);
+  checkOptions("job.waitFor", options, known.WAIT_FOR);
   const { timeoutMs = JOB_LIMITS.timeMs } = options;
   const checkedMs = delayOf(timeoutMs, "job.waitFor", "timeoutMs");
   store.awaited.add(name);

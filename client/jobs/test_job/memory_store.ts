@@ -138,7 +138,7 @@ export class MemoryStore {
   #linkTo(add?: unknown): QueueLink {
     const route = { namespace: "default", name: "test", resource: "test" };
     const warn = (message: string) => process.emitWarning(message, "FelixWarning");
-    const hooks = { log() {}, warn, optionNames: { check() {} } };
+    const hooks = { log() {}, warn };
     const core = { hooks, settings: { tracing: false }, random: () => 0.5 };
     const checkOpen = () => {
       throw new TestJobError("invalid_argument", "a test job has no broker");
