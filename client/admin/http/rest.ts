@@ -83,7 +83,6 @@ export class Rest {
     throw new InvalidArgumentError({ message, operation: "admin" });
   }
 
-  /** Tells the caller about a setting that has no effect. */
   /** Sends a GET request, failing over between members. */
   get<Answer>(path: string, ask: Ask = {}): Promise<Answer> {
     return this.repeatable("GET", path, ask);

@@ -190,7 +190,7 @@ const CLUSTER: readonly ContractRow[] = [
     route: "POST /v1/follower-moves",
     rights: MANAGER,
     body: { ...MOVE, replacing: "n2" },
-    status: 409,
+    status: 404,
   },
   { route: `DELETE /v1/shard-moves/${SHARD}`, rights: MANAGER, status: 404 },
   {

@@ -34,6 +34,7 @@ export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\bBatch(GroupHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
   [/\bWorkflowJob\b(?=.* from "@felix)/g, "HandlerJob as $&"],
   [/(?<=job\.step\("default", )\(now: number = 5\) => now \+ 1000/g, "() => 1005"],
+  [/, \{ pools: \{ publish: \{ sharding: "roundRobin" \} \} \}/g, ""],
   // The stream of the Socket.IO adapter needs a retention.
   [/(?<=\[\[\{ name: "events", durable: true)(?= \}\], \[\{ name: "sessions")/g, RETAINED],
   [/(?<="the Socket.IO adapter", \{ durable: true, env)/g, `: { ...env, ${BROKER_RETENTION} }`],
@@ -151,4 +152,21 @@ export const DIFFERENCES: readonly Difference[] = [
     isInClient: true,
     why: "It expects a warning for a command that names no shard of several, which is now refused.",
   },
+  ...[
+    "a value in place of options warns, and the call runs",
+    "a warning names the type, once",
+    "invalid arguments are refused, and unknown options reported",
+    "a condition in a record causes a warning",
+    "publishMany skips each duplicate, only with dedupeMs",
+    "a validation that does not end fails no later add, and loses its turn",
+    "an import accepts a byte order mark, CRLF and blank lines",
+    "--since says how it has read a time of another form",
+    "an import names the members that it ignores, and the formats that it refuses",
+    "an import warns if its source had fewer shards",
+    "a seek says that it has started a group",
+  ].map((test) => ({
+    test,
+    isInClient: true as const,
+    why: "It expects a warning for what is now refused.",
+  })),
 ];
