@@ -1,8 +1,9 @@
 // What a call waits for before it is sent, and for how long (spec/client.md §15).
 
+import { FEATURE_STREAM_READ } from "@felix/wire";
 import { assertEquals, assertRejects } from "@std/assert";
 import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
-import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
 import { sleep } from "../../tests/support/poll.ts";
 import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
@@ -94,7 +95,10 @@ test("a read without a shard is refused once its stream was recreated with sever
   });
   await using broker = await ScriptedBroker.start({
     message: async (...args) => await empty.message(...args) || await counts.message(...args),
-  }, { memory });
+  }, {
+    memory,
+    features: (DEFAULT_FEATURES | FEATURE_STREAM_READ) >>> 0,
+  });
   await using client = await connectTo(broker);
   await client.stream("orders").read();
   shards = 2;

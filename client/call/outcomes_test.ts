@@ -15,7 +15,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { ABORT_REASON, type Fault, FAULTS, underFault } from "../../tests/scripted/faults.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
-import { type Script, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
 import type { CallOptions } from "../types.ts";
@@ -191,28 +191,19 @@ for (const fault of Object.keys(FAULTS) as Fault[]) {
 }
 
 test("every operation rejects an option that it would ignore, and sends nothing", async () => {
-  let received = 0;
-  const count = () => (received++, false);
-  const memory = new MemoryBroker({ orders: 1 });
-  const added = on("deno.job_add", (stream, { request_id }) => {
-    stream.send({ type: "deno.job_added", request_id, jobs: [{ offset: 0n }] });
-  });
-  const script = {
-    publish: count,
-    message: (...args) => count() || added.message(...args),
-  } as Script;
-  await using broker = await ScriptedBroker.start(script, { memory });
-  await using client = await connectTo(broker);
-  const handles = await handlesOf(client);
-  const before = received;
   const { read, repeatable, once } = ROWS;
   const { "claim.extendToTimeout": _, "group.sendRedrive": __, ...writes } = repeatable;
-  for (const run of Object.values({ ...read, ...writes, ...once })) {
-    // The call is outside `assertRejects`, because it must not throw.
-    const call = run(handles, { timeout: 5 } as CallOptions, "v");
-    await assertRejects(() => call, InvalidArgumentError, "has no option timeout");
-  }
-  assertEquals(received, before);
+  const { error, received } = await underFault("refused", async (client) => {
+    const handles = await handlesOf(client);
+    return async () => {
+      for (const run of Object.values({ ...read, ...writes, ...once })) {
+        // The call is outside `assertRejects`, because it must not throw.
+        const call = run(handles, { timeout: 5 } as CallOptions, "v");
+        await assertRejects(() => call, InvalidArgumentError, "has no option timeout");
+      }
+    };
+  });
+  assertEquals([error, received], [undefined, 0]);
 });
 
 test("every method of a handle is a row, or sends no request of its own", async () => {

@@ -125,7 +125,8 @@ for (const durable of [true, false]) {
         await times(200, (at) => limited.put(`flood:${at}`, VALUE));
         await withinLimit(limited);
         await limited.clear();
-        const { keys } = await limited.keys();
+        const pages = ["", "job\u001f", "page\u001f"].map((prefix) => limited.keys({ prefix }));
+        const keys = (await Promise.all(pages)).flatMap(({ keys }) => keys);
         assertEquals(keys, ["job\u001fmutex", "page\u001flock"]);
         return "stale";
       });

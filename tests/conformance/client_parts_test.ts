@@ -188,9 +188,10 @@ Deno.test("a step always gets its context, and by default its job's attempts", a
   await flows.configure({ attempts: 7 });
   assertEquals(await run(), ["7", "2", 1]);
 
-  const slow = await flows.add(null, { backoff: { baseMs: 2 * DAY, maxMs: 2 * DAY } });
+  const slow = await flows.add(null, { backoff: { baseMs: 49 * DAY, maxMs: 49 * DAY } });
   await poll(async () => (await slow.info())!.state === "parked");
-  assertGreater((await slow.info())!.dueAt!.getTime(), Date.now() + DAY / 2, "the job's back-off");
+  // The delay is random, anywhere up to the back-off.
+  assertGreater((await slow.info())!.dueAt!.getTime(), Date.now() + 1000, "the job's back-off");
 });
 
 Deno.test("`create` fails no call that the token allows", async () => {

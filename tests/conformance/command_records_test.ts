@@ -97,7 +97,7 @@ async function roundTrip({ client, felix }: Setting): Promise<void> {
   assertEquals([first.subject, first.headers[0]], ["orders.7", { name: "type", value: "paid" }]);
   assertEquals(second.record_key_base64, binary.toBase64());
   assertEquals(Object.keys(third), ["shard", "offset", "time", "payload"]);
-  const count = await printed(felix, "pub copy --records --idempotent --json", lines);
+  const count = await printed(felix, "pub copy --records --keep-shards --idempotent --json", lines);
   assertEquals(count, '{"count":4}\n');
   for (const shard of [0, 1]) {
     assertEquals(await contentOf(client, "copy", shard), await contentOf(client, "source", shard));

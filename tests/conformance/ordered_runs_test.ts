@@ -148,7 +148,9 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
   },
 
   async "an ordered batch does not wait for records that cannot join it"(open) {
-    await using _member = open().consumeBatch(() => {}, { size: 1000, lingerMs: 3_600_000 });
+    await open().seek("earliest");
+    // This member names no order, so only the broker knows of it.
+    await using _member = open({}).consumeBatch(() => {}, { size: 1000, lingerMs: 3_600_000 });
     await drained(open());
   },
 

@@ -134,9 +134,9 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("cache", TEXT),
     required("key", TEXT),
     required("delta", I64),
+    optional("needs_sum", BOOL),
     required("request_id", U64),
     optional("follows", U64),
-    optional("needs_sum", BOOL),
   ),
   message(
     "counter_get",
@@ -160,10 +160,10 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("cache", TEXT),
     required("key", TEXT),
     required("delta", I64),
+    optional("needs_sum", BOOL),
     optional("ttl_ms", U64),
     required("request_id", U64),
     optional("follows", U64),
-    optional("needs_sum", BOOL),
   ),
   message(
     "deno.counter_delete",

@@ -164,9 +164,20 @@ export const DIFFERENCES: readonly Difference[] = [
     "an import names the members that it ignores, and the formats that it refuses",
     "an import warns if its source had fewer shards",
     "a seek says that it has started a group",
+    "an ordered batch does not wait for records that cannot join it",
   ].map((test) => ({
     test,
     isInClient: true as const,
     why: "It expects a warning for what is now refused.",
   })),
+  {
+    test: "an export is imported with its shards, keys and headers",
+    isInClient: true,
+    why: "Its lines name other shards than their keys select, which needs `--keep-shards`.",
+  },
+  {
+    test: "locks, loads and counters survive eviction and clear",
+    isInClient: true,
+    why: "It expects `keys` to list the entries of locks.",
+  },
 ];
