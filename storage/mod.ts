@@ -14,6 +14,7 @@ export type { Epoch } from "./format/epochs.ts";
 export { decodeExtension, encodeExtensions, MAX_PUBLISHER_BYTES } from "./format/extension.ts";
 export { getU64, setU64 } from "./format/integers.ts";
 export {
+  anonymousTag,
   BODY_HEADROOM_BYTES,
   bodyOf,
   EXTENDED_VERSION,

@@ -1,5 +1,6 @@
-// A batch with one id is stored whole or not at all, and a resend stores it once (spec/semantics.md
-// §5.4). Tested with a power loss after every disk operation, and again during recovery.
+// A batch is stored whole or not at all, and the resend of a batch with one id stores it once
+// (spec/semantics.md §3.4, §5.4). Tested with a power loss after every disk operation, and again
+// during recovery.
 
 import { assert, assertEquals } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
@@ -47,6 +48,9 @@ async function start(disk: SimulatedDisk) {
       for (const word of words) assert(shared.add(named(word), batchOf(...word)));
       await committed(shared.append);
     },
+    publishPlain(words: readonly string[]): Promise<void> {
+      return committed((done) => shard.stage(words.map((word) => batchOf(...word)), done));
+    },
     async held(): Promise<string> {
       return (await readAll(log)).map(({ payload }) => new TextDecoder().decode(payload)).join("");
     },
@@ -83,6 +87,17 @@ Deno.test("a power loss keeps all of a batch with one id, or none", async () => 
       assertEquals(await broker.held(), words.join(""));
     },
   });
+});
+
+Deno.test("a batch without an id is dropped wherever the log ends inside it", async () => {
+  for (const [tail, expected] of ["", "a", "a", "a", "a", "abcde", "abcdef", "abcdefg"].entries()) {
+    const disk = new SimulatedDisk();
+    const before = (await start(disk))!;
+    for (const append of [["a"], ["b", "cde"], ["f", "g"]]) await before.publishPlain(append);
+    await before.log.truncate(tail);
+    const broker = (await start(disk.afterCrash(KILLED)))!;
+    assertEquals([await broker.held(), broker.log.producers!.size], [expected, 0]);
+  }
 });
 
 Deno.test("a part that begins below the commit offset stays for a resend", async () => {
@@ -132,7 +147,10 @@ Deno.test("a torn resend takes no records of other publishes with it", async () 
   const left = disk.afterCrash(KILLED);
   const second = (await start(left))!;
   await second.publish("abcd");
-  await second.log.truncate(3);
+  // Releases up to 0.11.0 wrote the resend without marks.
+  const { payload, extension } = (await readAll(second.log))[2]!;
+  await second.log.truncate(2);
+  await second.log.append([{ payload, extension: extension! }]);
   const third = (await start(left.afterCrash(KILLED)))!;
   assertEquals(await third.held(), "axb");
   await third.publish("abcd");

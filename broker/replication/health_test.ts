@@ -2,14 +2,14 @@
 // (spec/replication.md §10.5).
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { RecordKind, RecordRun, StorageError } from "@felix/storage";
+import { anonymousTag, RecordKind, RecordRun, StorageError } from "@felix/storage";
 import type { NewRecord, SimulatedDisk } from "@felix/storage";
 import { StampKind } from "../core/mod.ts";
 import { SHARD, TestDrivers, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
 import { isElsewhereRefusal } from "./messages.ts";
 import type { ShardLogName } from "./messages.ts";
-import { readWholeBatches } from "./whole_batches.ts";
+import { MAX_RECORDS, readWholeBatches, wholeUntil } from "./whole_batches.ts";
 
 const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
 const B_LEARNS = { generation: 2, joining: "b", joining_is_learner: true };
@@ -304,6 +304,36 @@ Deno.test("a new leader drops a batch with one id that a crash left partly writt
   await brokers.assign(LED_BY_B);
   await pass();
   assertEquals([await held(a), await held(b), await held(c)], ["x", "x", "x"]);
+});
+
+Deno.test("no part of a batch commits that is too large to be shipped at once", async () => {
+  const { brokers, pass, a, b, c } = await three();
+  const payload = new Uint8Array(0);
+  const batch: NewRecord[] = Array(MAX_RECORDS + 2)
+    .fill({ payload, kind: RecordKind.batchContinuation })
+    .with(0, { payload, tag: anonymousTag(MAX_RECORDS + 2) });
+  // The followers receive only the first part.
+  brokers.intercept = (_node, _log, request) =>
+    request.kind === "records" && request.batch.first > 1 ? null : undefined;
+  a.write(batch).catch(() => {});
+  await pass();
+  assertEquals(b.driver.logOf(SHARD)!.tail, 1 + MAX_RECORDS);
+  assertEquals(a.leader!.committed("stream"), 1);
+  delete brokers.intercept;
+  brokers.stop("a");
+  await brokers.assign(LED_BY_B);
+  await pass();
+  const events = [b, c].map(({ driver }) => driver.logOf(SHARD)!.eventsEnd);
+  assertEquals(events, [1, 1]);
+});
+
+Deno.test("a part of a batch counts only up to the batch's start", () => {
+  const payload = new Uint8Array(0);
+  const start = { payload, tag: anonymousTag(3) };
+  const more = { payload, kind: RecordKind.batchContinuation };
+  const runs = [[start, more, more], [more, start, more], [more, more], [more, { payload }]];
+  assertEquals(runs.map((run) => wholeUntil(10, RecordRun.of(run), 20)), [13, 11, 0, 12]);
+  assertEquals(wholeUntil(18, RecordRun.of([more, more]), 20), 20);
 });
 
 Deno.test("a read for a replica ends only where a batch with one id ends", async () => {

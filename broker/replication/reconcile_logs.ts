@@ -67,8 +67,7 @@ export async function takeLead(
     if (log.generations.floor < log.base) {
       await log.generations.advance(Math.min(log.base, Math.max(...logs.map((it) => it.commit))));
     }
-    // Truncate a batch that a crash left incomplete: it was never acknowledged, and its publisher
-    // resends all of it.
+    // Truncate a batch that a crash left incomplete: no majority has held all of it.
     const torn = await tornBatchStart(log, Math.max(...logs.map(({ commit }) => commit)));
     if (torn !== null && isCurrent()) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };

@@ -1,7 +1,8 @@
-// Reads records for another replica without ending inside a producer's batch, or a batch with one
-// id. Otherwise a part of the batch could be committed, and the next leader would have to keep it.
+// Ships and commits whole batches. If a part of a batch were committed, the next leader would have
+// to keep that part. A read therefore ends with a batch, and a batch that is too large for one read
+// counts towards the high watermark only once a follower has all of it.
 
-import { RecordRun } from "@felix/storage";
+import { RecordKind, RecordRun } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import { missingAfter } from "../core/mod.ts";
 
@@ -9,7 +10,7 @@ import { missingAfter } from "../core/mod.ts";
 export const MAX_RECORDS = 65_536;
 const MAX_BYTES = 32 * 1024 * 1024;
 
-/** Reads about `maxBytes` of [from, until), extended to the end of such a batch. */
+/** Reads about `maxBytes` of [from, until), extended to the end of a batch. */
 export async function readWholeBatches(
   log: SegmentLog,
   from: number,
@@ -31,4 +32,16 @@ export async function readWholeBatches(
     end = Math.max(end, next + missingAfter(more.records));
   }
   return { records: RecordRun.join(runs), next };
+}
+
+/**
+ * The last offset in `records` at which a batch is known to end; 0 if there is none. The records
+ * begin at `first`, in a leader's log that ends at `tail`.
+ */
+export function wholeUntil(first: number, records: RecordRun, tail: number): number {
+  const { kinds, length } = records;
+  if (kinds === null || first + length >= tail) return first + length;
+  const last = kinds.findLastIndex((kind) => kind !== RecordKind.batchContinuation);
+  if (last < 0) return 0;
+  return first + (missingAfter(records) > 0 ? last : length);
 }

@@ -51,6 +51,19 @@ export interface BatchTag {
   readonly length: number;
 }
 
+/** The id and sequence of a batch without a producer. No native or Kafka sequence reaches it. */
+const NO_PRODUCER = 2n ** 64n - 1n;
+
+/** The tag of a batch that has no producer, and is marked only so that a torn one is found. */
+export function anonymousTag(length: number): BatchTag {
+  return { producerId: NO_PRODUCER, sequence: NO_PRODUCER, length };
+}
+
+/** Whether `anonymousTag` has made this tag. */
+export function isAnonymous({ sequence }: BatchTag): boolean {
+  return sequence === NO_PRODUCER;
+}
+
 /** A record to be appended. */
 export interface NewRecord {
   readonly payload: Uint8Array;

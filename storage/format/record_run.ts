@@ -120,8 +120,9 @@ export class RecordRun implements Iterable<NewRecord> {
   /** Oldest segment version that can hold these records. */
   get version(): number {
     if (this.extensions !== null) return EXTENDED_VERSION;
-    if (this.kinds === null) return versionFor(RecordKind.plain);
-    return Math.max(...new Set(this.kinds).values().map(versionFor));
+    let version = versionFor(RecordKind.plain);
+    for (const kind of this.kinds ?? []) version = Math.max(version, versionFor(kind));
+    return version;
   }
 
   /** Each record, with its payload as a view. */

@@ -5,7 +5,7 @@
 import { BatchDigest, batchDigest } from "../format/crc64.ts";
 import { MAX_PRODUCER_BATCHES, MAX_PRODUCERS } from "../format/producer_snapshot.ts";
 import type { OpenBatch, ProducerSnapshot } from "../format/producer_snapshot.ts";
-import { type BatchTag, RecordKind } from "../format/record.ts";
+import { type BatchTag, isAnonymous, RecordKind } from "../format/record.ts";
 import { StorageError } from "../storage_error.ts";
 import { BatchWindow } from "./batch_window.ts";
 import { epochOf, isRecordSequence, startsEpoch } from "./record_sequence.ts";
@@ -69,7 +69,7 @@ export const PRODUCER_LIMITS: ProducerLimits = {
   batches: MAX_PRODUCER_BATCHES,
 };
 
-/** A producer's batch of which the log holds only the first `held` records. */
+/** A batch of which the log holds only the first `held` records. */
 interface Opened {
   readonly tag: BatchTag;
   readonly first: number;
@@ -128,7 +128,7 @@ export class ProducerTable {
     opened.digest?.add(record.payload);
     if (opened.held < opened.tag.length) return;
     this.#opened = null;
-    this.#remember(opened);
+    if (!isAnonymous(opened.tag)) this.#remember(opened);
   }
 
   /**

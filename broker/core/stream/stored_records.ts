@@ -1,12 +1,12 @@
-// Builds the stored records of an append, including their metadata: the markers of an idempotent
-// batch, the changes of a commit, keys, headers and the publisher.
+// Builds the stored records of an append, including their metadata: the markers of a batch,
+// the changes of a commit, keys, headers and the publisher.
 
-import { encodeExtensions, RecordKind } from "@felix/storage";
+import { anonymousTag, encodeExtensions, RecordKind } from "@felix/storage";
 import type { BatchTag, NewRecord, RecordColumns } from "@felix/storage";
 import type { Envelope } from "./envelope.ts";
-import { NO_BLOCK, recordsAt } from "./record_batch.ts";
+import { NO_BLOCK, type RecordBatch, recordsAt } from "./record_batch.ts";
 
-/** What remains to append of an idempotent batch whose first `held` records are already stored. */
+/** What remains to append of a marked batch whose first `held` records are already stored. */
 export interface BatchPart {
   readonly tag: BatchTag;
   readonly held: number;
@@ -22,8 +22,16 @@ export function markedRecords(
   );
 }
 
-/** How an append is stored: as part of an idempotent batch, or as one atomic commit record. */
+/** How an append is stored: as part of a marked batch, or as one atomic commit record. */
 export type StoredForm = BatchPart | { readonly commit: Uint8Array };
+
+/**
+ * Marks an append as one batch if any of its publishes has several records, so that recovery can
+ * drop a torn one. The publishes of an append commit together, so none of those was acknowledged.
+ */
+export function wholeForm(batches: readonly RecordBatch[], records: number): BatchPart | null {
+  return batches.some(({ count }) => count > 1) ? { tag: anonymousTag(records), held: 0 } : null;
+}
 
 /**
  * The metadata to store with a batch's records: their kinds, the idempotent producer's id and

@@ -6,7 +6,7 @@
 import { invariant } from "../core_error.ts";
 import { Deferred, envelopeOf } from "./envelope.ts";
 import type { Delivery, EncodeStats, Envelope } from "./envelope.ts";
-import type { StoredForm } from "./stored_records.ts";
+import { type StoredForm, wholeForm } from "./stored_records.ts";
 import type { Committer } from "../committer.ts";
 import { RecentEnvelopes } from "./recent_envelopes.ts";
 import type { RecentBounds, RecentRecords } from "./recent_envelopes.ts";
@@ -212,7 +212,8 @@ export class StreamShard implements SubscribedShard {
     form: StoredForm | null = null,
   ): Promise<void> | null {
     invariant(this.log !== null, "B12: a durable stream has a log");
-    return this.log.stage(this.#envelopeOf(batches, batches.length, this.log.tail), done, form);
+    const envelope = this.#envelopeOf(batches, batches.length, this.log.tail);
+    return this.log.stage(envelope, done, form ?? wholeForm(batches, envelope.count));
   }
 
   #envelopeOf(batches: readonly RecordBatch[], length: number, base: number): Envelope {

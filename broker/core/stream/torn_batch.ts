@@ -1,6 +1,6 @@
-// Finds the batches that must be stored whole or not at all: a producer's, by its record marks, and
-// one with a single id, by its stamps (spec/semantics.md §5.1, §5.4). Rule: only a batch's first
-// records, with nothing between or after them, count as torn.
+// Finds a batch that is not stored whole, by its record marks (spec/semantics.md §3.4). Releases up
+// to 0.11.0 did not mark a batch with one id, so its stamps are read too. Rule: only a batch's
+// first records, with nothing between or after them, count as torn.
 
 import { decodeExtension, RecordKind } from "@felix/storage";
 import type { RecordRun, SegmentLog } from "@felix/storage";

@@ -17,6 +17,8 @@ export interface Marks extends Pick<RecordRun, "kinds" | "tags"> {
 
 /** The wire code, an index into `KINDS`, of the record kind that starts a producer's batch. */
 const OPENS = 1;
+/** The code of most marked records, which is not worth a search. */
+const CONTINUES = 2;
 const HAS_PUBLISHER = 0x80;
 const KINDS = [
   RecordKind.plain,
@@ -70,8 +72,9 @@ export function writeMarks(
   }
   let opened = 0;
   for (let record = 0; record < count; record++) {
-    const mark = kinds === null ? 0 : KINDS.indexOf(kinds[record]!);
-    const publisher = publishers.get(record);
+    const kind = kinds?.[record] ?? RecordKind.plain;
+    const mark = kind === RecordKind.batchContinuation ? CONTINUES : KINDS.indexOf(kind);
+    const publisher = publishers.size === 0 ? undefined : publishers.get(record);
     out.u8(publisher === undefined ? mark : mark | HAS_PUBLISHER);
     if (mark === OPENS) {
       const tag = tags[opened++]!;
