@@ -30,6 +30,35 @@ testsOnOneBroker("job overlap", { durable: true }, {
     assertEquals((await last.info())!.waitsFor, undefined);
   }),
 
+  "replace waits for the previous job, unless it allows overlap": onQueue(async (queue) => {
+    for (const [id, more] of [["waits", {}], ["overlaps", { overlap: "allow" }]] as const) {
+      await queue.add(1, { id });
+      await queue.add(2, { id, replace: true, delayMs: 0, ...more });
+    }
+    await poll(async () => (await queue.job("overlaps").info())!.state === "waiting");
+    const { state, waitsFor } = (await queue.job("waits").info())!;
+    assertEquals([state, (await queue.job(waitsFor!).info())!.data], ["delayed", 1]);
+  }),
+
+  "a handle follows only the replacements of its own delayed job": onQueue(async (queue) => {
+    const add = (data: string, delayMs = 600_000) =>
+      queue.add(data, { id: "doc", replace: true, delayMs });
+    await using _worker = queue.work(({ data }) => data);
+    const chain = [await add("first"), await add("second"), await add("third", 1)];
+    await poll(async () => (await queue.job("doc").info())!.state === "completed");
+    const cancelled = [await add("fourth"), await add("fifth")];
+    await queue.job("doc").cancel();
+    const next = await add("sixth");
+    for (const job of chain) {
+      assertEquals([await job.cancel(), await job.result({ timeoutMs: 5000 })], [false, "third"]);
+    }
+    for (const job of cancelled) {
+      assertEquals([await job.send("a", 1), (await job.info())!.state], ["late", "cancelled"]);
+      await job.cancel();
+    }
+    assertEquals((await next.info())!.state, "delayed");
+  }),
+
   "options that contradict the wait are refused": onQueue(async (queue) => {
     const refused = [
       [{ id: "doc", overlap: "skip" }, '"allow" or "wait"'],

@@ -44,8 +44,10 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
   });
 
   await test.step("a job with overlap waits for the previous job with its id", async () => {
-    const add = (data: number, overlap = "wait") =>
-      api("POST queues/mail/jobs", { data, id: "doc", overlap }, { "idempotency-key": `${data}` });
+    const add = (data: number, overlap = "wait") => {
+      const body = { data, id: "doc", ...data === 2 ? { replace: true } : { overlap } };
+      return api("POST queues/mail/jobs", body, { "idempotency-key": `${data}` });
+    };
     const next = () => poll(async () => (await claim("mail"))[0]);
     await add(1);
     const first = await next();

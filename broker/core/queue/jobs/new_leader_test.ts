@@ -203,3 +203,15 @@ Deno.test("an id expires under new leaders although compaction keeps copying it"
   }
   assertEquals(world.groups.jobs.ledger.mayKnow("a"), false);
 });
+
+Deno.test("a new leader knows which job has replaced a delayed one", async () => {
+  const world = await GroupWorld.open();
+  for (const nonce of [1, 2, 3, 4]) {
+    if (nonce === 4) await world.groups.actions.cancel(world.group(), { id: "a" });
+    await add(world, job("a", { id: "a", replace: true, nonce, dueMs: world.wallMs + DAY_MS }));
+    await world.restart();
+  }
+  const { archive } = world.groups.jobs.ledger;
+  const lasts = await Promise.all([1, 2, 3].map((nonce) => archive.lastReplacement("a", nonce)));
+  assertEquals(lasts, [3, 3, 3]);
+});

@@ -4,7 +4,11 @@ import { FieldReader, FieldWriter } from "./fields.ts";
 import type { IdEntry } from "./job_format.ts";
 
 /** An archived job id, with the offset of its job and the hash of the request that added it. */
-export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & { readonly id: string };
+export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & {
+  readonly id: string;
+  /** Of a delayed job that was replaced: the `request` of its replacement. */
+  readonly replacedBy?: number;
+};
 
 /** The in-memory summary of a block of archived job ids. */
 export interface IdBlock {
@@ -59,13 +63,17 @@ export function encodeBlock(ids: readonly ArchivedId[], wallMs: number): Uint8Ar
       filter[bit >> 3]! |= 1 << (bit & 7);
     }
     if (type === "placed") end = Math.max(end, offset + 1);
-    bytes += 14 + 3 * id.length;
+    bytes += 20 + 3 * id.length;
   }
   const out = new FieldWriter(bytes).uint(6, Math.floor(wallMs)).uint(6, end);
   out.uint(2, filter.length).bytes(filter).uint(2, ids.length);
   for (const { id, type, offset, request } of ids) {
     const text = out.uint(6, type === "placed" ? offset + 1 : 0).uint(4, request).open();
     out.text(id).close(text);
+  }
+  // These come last, where releases up to 0.11.0 do not read.
+  for (const [at, { replacedBy }] of ids.entries()) {
+    if (replacedBy !== undefined) out.uint(2, at).uint(4, replacedBy);
   }
   return out.written;
 }
@@ -74,10 +82,17 @@ export function encodeBlock(ids: readonly ArchivedId[], wallMs: number): Uint8Ar
 export function decodeBlock(value: Uint8Array): ArchivedId[] {
   const fields = new FieldReader(value, 12);
   fields.skip(fields.uint(2));
-  return Array.from({ length: fields.uint(2) }, () => {
+  const ids = Array.from({ length: fields.uint(2) }, (): ArchivedId => {
     const offset = fields.uint(6) - 1;
     const request = fields.uint(4);
     const id = fields.text(fields.uint(4));
     return { type: offset < 0 ? "cancelled" : "placed", offset, request, id };
   });
+  const replaced = fields.rest();
+  for (let start = 0; start < replaced.length; start += 6) {
+    const pair = new FieldReader(replaced, start);
+    const at = pair.uint(2);
+    ids[at] = { ...ids[at]!, replacedBy: pair.uint(4) };
+  }
+  return ids;
 }
