@@ -41,7 +41,8 @@ async function publish(shard: StreamShard, ...texts: string[]): Promise<void> {
 for (const when of ["listed", "placed"] as const) {
   Deno.test(`a cursor past the log's end skips no newly published job: ${when}`, async () => {
     const before = await start();
-    await publish(before.shard, "0", "lost", "lost");
+    await publish(before.shard, "0");
+    await publish(before.shard, "lost", "lost");
     await (await before.group()).seek("latest", false);
     await before.log.truncate(1);
     const { shard, group } = await start(before.crashed(), when);
