@@ -6,6 +6,7 @@ import {
   AuthError,
   ClosedError,
   ConnectionError,
+  CursorError,
   NotFoundError,
   NotLeaderError,
   OutcomeUnknownError,
@@ -59,6 +60,12 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
     detail: detailOf(refusal),
   };
   if (retry === "outcome_unknown") return new OutcomeUnknownError(init);
+  if (refusal.reason === "cursor_too_old") {
+    const [, requested = 0, available = 0] =
+      /needs offset (\d+), but the oldest is (\d+):/.exec(refusal.message) ?? [];
+    const offsets = { requested: BigInt(requested), available: BigInt(available) };
+    return new CursorError("cursor_too_old", { ...init, ...offsets });
+  }
   switch (refusal.code) {
     case undefined:
       return /forbidden/i.test(refusal.message)

@@ -2,6 +2,7 @@
 // reports of its failures (spec/semantics.md §8.13, spec/client.md §11.2, §11.3).
 
 import { type FelixClient, FelixError, InvalidArgumentError } from "@felix/client";
+import { CursorError } from "@felix/client/errors";
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
@@ -204,5 +205,23 @@ Deno.test("a claim by receipt has the back-off of its ordered group", async () =
       assert((dueAt?.getTime() ?? 0) < Date.now() + 31_000);
       checked++;
     }
+  }
+});
+
+Deno.test("an ordered group whose unread records were removed fails until a seek", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const stream = client.stream("events");
+  const [view, plain] = [stream.group("view", ORDERED), stream.group("plain")];
+  for (const group of [view, plain]) await group.seek("earliest");
+  await stream.publishBatch(["a", "b", "c"]);
+  await stream.trim(2n, { expectedOffset: 3n });
+  for (const member of [view, stream.group("view")]) {
+    const error = await assertRejects(() => member.consume(fail).done, CursorError, "seek");
+    assertEquals([error.code, error.requested, error.available], ["cursor_too_old", 0n, 2n]);
+  }
+  await view.seek("earliest");
+  for (const group of [view, plain, stream.group("new", ORDERED)]) {
+    assertEquals((await group.poll()).map((claim) => claim.text()), ["c"]);
   }
 });

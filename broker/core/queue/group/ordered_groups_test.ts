@@ -304,6 +304,34 @@ groupTest("the broker warns when retention overtakes an ordered group", 4, async
   assert(world.warnings[0]!.includes("removed 4 records below offset 4 before the ordered group"));
 });
 
+const STRICT = { refusesGaps: true };
+
+groupTest(
+  "removed unread records stop an ordered group, also after a restart",
+  4,
+  async (world) => {
+    await join(world, ORDERED);
+    await world.poll(1);
+    await world.log.roll();
+    await world.append(1);
+    await world.log.trimBefore(4);
+    await assertRejects(() => world.poll(1, STRICT), Error, "may still finish");
+    await world.group().ack({ offset: 0 });
+    await assertRejects(() => world.poll(1, STRICT), Error, "needs offset 1, but the oldest is 4");
+    await world.restart();
+    await assertRejects(() => world.poll(1, STRICT), Error, "needs offset 1, but the oldest is 4");
+  },
+);
+
+groupTest("the removal of a claimed record does not stop an ordered group", 1, async (world) => {
+  await join(world, ORDERED);
+  await world.poll(1);
+  await world.log.roll();
+  await world.append(1);
+  await world.log.trimBefore(1);
+  assertEquals(await world.poll(1, STRICT), "1#1+1");
+});
+
 groupTest("an ack shares its fsync with the claim of the record behind it", 3, async (world) => {
   await join(world, ORDERED);
   await world.poll(1);

@@ -56,3 +56,17 @@ export function settingsGone(group: string): GroupRefused {
   const message = `the group ${group} no longer has its settings: it was deleted`;
   return new GroupRefused("invalid_request", "fatal", message, "group_settings_gone");
 }
+
+/** The error for an ordered group that has lost unread records. Clients read the two offsets. */
+export function overtaken(group: string, offset: number, base: number): GroupRefused {
+  const message = `the ordered group ${group} needs offset ${offset}, but the oldest is ${base}: ` +
+    "seek the group to continue without the removed records; to make retention wait for it, " +
+    "run `felix queue update STREAM --group GROUP --keep true`";
+  return new GroupRefused("invalid_request", "fatal", message, "cursor_too_old");
+}
+
+/** The error for a poll while a member may still finish removed records. It is retryable. */
+export function mayBeOvertaken(): GroupRefused {
+  const message = "records were removed that a member of the ordered group may still finish";
+  return new GroupRefused("overloaded", "retry", message);
+}
