@@ -121,7 +121,12 @@ export class RecordRun implements Iterable<NewRecord> {
   get version(): number {
     if (this.extensions !== null) return EXTENDED_VERSION;
     let version = versionFor(RecordKind.plain);
-    for (const kind of this.kinds ?? []) version = Math.max(version, versionFor(kind));
+    const kinds = this.kinds ?? [];
+    for (let at = 0; at < kinds.length; at++) {
+      if (at === 0 || kinds[at] !== kinds[at - 1]) {
+        version = Math.max(version, versionFor(kinds[at]!));
+      }
+    }
     return version;
   }
 
