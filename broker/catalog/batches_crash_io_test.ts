@@ -60,7 +60,11 @@ async function start(disk: SimulatedDisk) {
 /** The batches of each append. */
 const APPENDS = [["abc"], ["de", "fghij"], ["k"], ["lmnop"], ["qr", "st", "u"]];
 
-Deno.test("a power loss keeps all of a batch with one id, or none", async () => {
+Deno.test("a power loss keeps all of a batch with one id, or none", () => sweep("publishShared"));
+
+Deno.test("a power loss keeps all of a batch without an id, or none", () => sweep("publishPlain"));
+
+async function sweep(publish: "publishShared" | "publishPlain"): Promise<void> {
   const words = APPENDS.flat();
   const wholes = Array.from({ length: words.length + 1 }, (_, at) => words.slice(0, at).join(""));
   await everyCrash<string>({
@@ -70,7 +74,7 @@ Deno.test("a power loss keeps all of a batch with one id, or none", async () => 
         const broker = await start(disk);
         if (broker === null) return;
         for (const append of APPENDS) {
-          await broker.publishShared(append);
+          await broker[publish](append);
           acknowledged += append.join("");
           if (append.length > 1) await broker.checkpoint();
         }
@@ -83,11 +87,12 @@ Deno.test("a power loss keeps all of a batch with one id, or none", async () => 
       const held = await broker.held();
       assert(wholes.includes(held), `a part of a batch is stored: ${held}`);
       assert(held.startsWith(acknowledged), `${held} lacks a part of ${acknowledged}`);
+      if (publish === "publishPlain") return;
       for (const word of words) await broker.publish(word);
       assertEquals(await broker.held(), words.join(""));
     },
   });
-});
+}
 
 Deno.test("a batch without an id is dropped wherever the log ends inside it", async () => {
   for (const [tail, expected] of ["", "a", "a", "a", "a", "abcde", "abcdef", "abcdefg"].entries()) {

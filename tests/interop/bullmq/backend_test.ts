@@ -311,7 +311,8 @@ Deno.test("BullMQ on Felix", async (test) => {
     await using _closes = { [Symbol.asyncDispose]: () => queue.close() };
     await queue.add("sync", {}, { deduplication: { id: "plain" } });
     await queue.add("sync", {}, { deduplication: { id: "first", keepLastIfActive: true } });
-    assertEquals(sent, [undefined, false]);
+    await queue.add("sync", {}, { delay: 60_000, deduplication: { id: "late", replace: true } });
+    assertEquals(sent, [undefined, false, undefined]);
   });
 
   await test.step("a backend connects again after a failure, and closes its client", async () => {
