@@ -120,8 +120,14 @@ export class RecordRun implements Iterable<NewRecord> {
   /** Oldest segment version that can hold these records. */
   get version(): number {
     if (this.extensions !== null) return EXTENDED_VERSION;
-    if (this.kinds === null) return versionFor(RecordKind.plain);
-    return Math.max(...new Set(this.kinds).values().map(versionFor));
+    let version = versionFor(RecordKind.plain);
+    const kinds = this.kinds ?? [];
+    for (let at = 0; at < kinds.length; at++) {
+      if (at === 0 || kinds[at] !== kinds[at - 1]) {
+        version = Math.max(version, versionFor(kinds[at]!));
+      }
+    }
+    return version;
   }
 
   /** Each record, with its payload as a view. */
