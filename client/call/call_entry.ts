@@ -1,5 +1,5 @@
-// The one way into the calls of a handle (spec/client.md §15). It refuses unknown options, fixes the
-// deadline, and lets a call wait for its validation and for the creation of its stream or cache.
+// The one way into the calls of a handle (spec/client.md §15). It refuses unknown options, fixes
+// the deadline, and lets a call wait for its validation and for the creation of its resource.
 // Rules: a call uses the values that its arguments had when it was made; calls leave each wait in
 // call order; with nothing to wait for, a call continues synchronously.
 
@@ -15,7 +15,7 @@ import type { CreationWaiter } from "./accepted_calls.ts";
 import { guardedRequest, watchCall, withDeadline } from "./call_guard.ts";
 import { timedOut } from "./timed_out.ts";
 
-/** The work of a call. `input` is what the call reads of its other arguments, if that can change. */
+/** The work of a call. `input` has those of its other arguments that can change. */
 type Run<Options, Input, Result> = (options: Options, input: Input) => Promise<Result>;
 
 /** A call's place among those that keep their order while a schema validates. */
