@@ -8,6 +8,9 @@ import { FlagValues, GENERAL_FLAGS, usageError } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
 import { didYouMean } from "@felix/client/internal";
 
+/** Maximum length of a flag's value. The system limits the whole command line. */
+const MAX_FLAG_CHARACTERS = 65_536;
+
 export type Parsed =
   | { readonly command: Command; readonly args: readonly string[]; readonly flags: FlagValues }
   /** A request for help on the commands that begin with these words. */
@@ -105,6 +108,9 @@ function split(args: readonly string[], known: FlagTable) {
     const { takes } = known[name]!;
     if (takes === undefined && value !== undefined) usageError(`--${name} takes no value`);
     if (takes !== undefined && value === undefined) usageError(`--${name} takes a value: ${takes}`);
+    if (value !== undefined && value.length > MAX_FLAG_CHARACTERS) {
+      usageError(`--${name} is longer than the limit of ${MAX_FLAG_CHARACTERS} characters`);
+    }
     given.push([name, value ?? ""]);
   }
   return { words, given, unknown };

@@ -136,3 +136,7 @@ Deno.test("start positions and SHARD:OFFSET claim arguments are parsed", () => {
   assertEquals(readClaim("3:17:2"), { shard: 3, offset: 17n, attempts: 2 });
   assertThrows(() => readClaim("17"), InvalidArgumentError);
 });
+
+Deno.test("a flag's value has a limit", () => {
+  assertStringIncludes(refusal(`pub events --key ${"k".repeat(65_537)}`), "limit of 65536");
+});

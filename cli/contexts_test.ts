@@ -17,11 +17,26 @@ Deno.test("contexts survive a write and read round trip", () => {
   assertThrows(() => chosenContext(contexts, "shp"), InvalidArgumentError, "did you mean shop?");
 });
 
-Deno.test("the error for an invalid line of the contexts file names that line", () => {
-  for (const line of ["brokers = 7", "colour = 'red'", 'colour = "red"', "[other]", "alpn"]) {
-    const text = `[contexts.a]\n${line}\n`;
-    assertThrows(() => readContexts(text), InvalidArgumentError, "line 2");
+Deno.test("an error names the line or key of the contexts file, and quotes no value", () => {
+  const wrong = {
+    "brokers = 7": "contexts.a.brokers",
+    "colour = 'secret'": "contexts.a.colour",
+    "[other]": "key other",
+    "[contexts]\nb = 'secret'": "contexts.b",
+    "alpn": "line 2",
+    "token = secret": "line 2",
+    "token = 'secret'\ntoken = 'secret'": "line 3",
+    "[contexts.a]": "line 2",
+  };
+  for (const [lines, place] of Object.entries(wrong)) {
+    const read = () => readContexts(`[contexts.a]\n${lines}\n`);
+    assertEquals(assertThrows(read, InvalidArgumentError, place).message.includes("secret"), false);
   }
+});
+
+Deno.test("a value of the contexts file may be in single quotes", () => {
+  const { named } = readContexts("[contexts.a]\ntoken-file = 'C:\\Users\\token'");
+  assertEquals(named.get("a")?.get("token-file"), "C:\\Users\\token");
 });
 
 Deno.test("the contexts file is located by flag, variable, XDG_CONFIG_HOME, then HOME", () => {

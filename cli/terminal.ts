@@ -5,6 +5,7 @@ import process from "node:process";
 import { OutputClosedError } from "./host.ts";
 import type { CommandHost } from "./host.ts";
 import { serveMetrics } from "./metrics_server.ts";
+import { SETTINGS_FILE_BYTES, whole } from "./streams/input.ts";
 
 /** Writes synchronously, so that the output survives an immediate exit. */
 function write(stream: { writeSync(bytes: Uint8Array): number }, text: string | Uint8Array): void {
@@ -51,7 +52,7 @@ export function terminalHost(): CommandHost {
     out: (text) => write(Deno.stdout, text),
     err: (text) => write(Deno.stderr, text),
     confirm: (question) => confirm(question),
-    readFile: (path) => Deno.readFile(path),
+    readFile: (path) => whole(read(path), SETTINGS_FILE_BYTES, path),
     writePrivateFile,
     read,
     onStop,

@@ -3,6 +3,9 @@
 
 import { usageError } from "./flags.ts";
 
+/** Maximum length of a time. The patterns below take long on much longer text. */
+const MAX_TIME_CHARACTERS = 100;
+
 const UNIT_MS: Readonly<Record<string, number>> = {
   s: 1000,
   m: 60_000,
@@ -24,6 +27,7 @@ export function parseTime(text: string): number {
 
 /** The Unix milliseconds of a time in ISO 8601 with a zone; `NaN` if it is none. */
 export function parseZonedTime(text: string): number {
+  if (text.length > MAX_TIME_CHARACTERS) return NaN;
   // Check the format: `Date.parse` also accepts "5", and reads a time without a zone as local.
   return /^\d{4}-.+[T ]\d\d?:.+(Z| UTC|[+-]\d\d(:?\d\d)?)$/.test(text) ? parseTime(text) : NaN;
 }
@@ -51,6 +55,9 @@ export function parseTimeOrAge(text: string, nowMs: number): Date | null {
  * `date` write it. @throws {InvalidArgumentError}
  */
 export function readSince(text: string, nowMs: number): Date {
+  if (text.length > MAX_TIME_CHARACTERS) {
+    usageError(`--since is longer than the limit of ${MAX_TIME_CHARACTERS} characters`);
+  }
   const time = parseTimeOrAge(text, nowMs);
   if (time !== null) return time;
   if (text === "0") return new Date(0);

@@ -42,3 +42,9 @@ Deno.test("a time may be written as PostgreSQL, date and git print it", () => {
   }
   assertEquals(parseTimeOrAge("2027-01-04 09:00", NOW_MS), null);
 });
+
+Deno.test("a long text is no time", () => {
+  const text = `2027-01-01 09:00 (${"x".repeat(100)}) UTC`;
+  assertEquals(parseTimeOrAge(text, 0), null);
+  assertThrows(() => readSince(text, 0), InvalidArgumentError, "limit of 100 characters");
+});

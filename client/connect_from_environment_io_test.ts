@@ -106,7 +106,7 @@ Deno.test("flat YAML is parsed with comments, quotes and empty values", () => {
 
 Deno.test("YAML that is not flat is refused", () => {
   for (
-    const text of ["a:\n  b: 1", "a: 1\na: 2", "a: [1]", "a: {b: 1}", "- a", "a: |", 'a: "\\n"']
+    const text of ["a:\n  b: 1", "a: 1\na: 2", "a: [1]", "a: {b: 1}", "- a", "a: 1\n---\nb: 2"]
   ) {
     assertThrows(() => parseFlatYaml(text), InvalidArgumentError);
   }
@@ -114,4 +114,13 @@ Deno.test("YAML that is not flat is refused", () => {
 
 Deno.test("a byte order mark at the start of a YAML file is not part of its first key", () => {
   assertEquals([...parseFlatYaml("\ufeffa: 1\n")], [["a", "1"]]);
+});
+
+Deno.test("any YAML form of a value is read, and an error quotes nothing of the file", () => {
+  const text = '{ a: &n 007, b: *n, c: "\\x41" }';
+  assertEquals([...parseFlatYaml(text)], [["a", "007"], ["b", "007"], ["c", "A"]]);
+  for (const line of ["b: *secret", "b: !secret x", "a: secret", "b: secret: x"]) {
+    const { message } = assertThrows(() => parseFlatYaml(`a: 1\n${line}`), Error, "line 2");
+    assertEquals(message.includes("secret"), false);
+  }
 });

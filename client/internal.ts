@@ -35,7 +35,7 @@ export { didYouMean } from "./internal/nearest.ts";
 export { FALLBACK_BACKOFF } from "./jobs/job_worker.ts";
 export { JOB_STATES } from "./jobs/queue_handle.ts";
 export { publishIf } from "./publish/publish_if.ts";
-export { decodeFile, encodingOf } from "./runtime/decode_file.ts";
+export { decodeFile } from "./runtime/decode_file.ts";
 export { tcpFirst } from "./runtime/fallback.ts";
 export { fetchTrusting, findUpwards } from "./runtime/fetch.ts";
 export { dialerFor, monotonicMs } from "./runtime/runtime.ts";

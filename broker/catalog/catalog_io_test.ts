@@ -82,7 +82,9 @@ Deno.test("a YAML catalog with exponentially expanding aliases is refused", () =
     const previous = level === 0 ? '"x"' : `*a${level - 1}`;
     return `a${level}: &a${level} [${Array(9).fill(previous).join(",")}]`;
   });
-  assertThrows(() => parseCatalog(levels.join("\n")), CatalogError);
+  for (const text of [levels.join("\n"), "a: &a [*a]"]) {
+    assertThrows(() => parseCatalog(text), CatalogError, "over 4000000 characters");
+  }
 });
 
 Deno.test("applying a catalog adds new entries and removes only unlisted ones", async () => {

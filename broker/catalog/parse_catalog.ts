@@ -2,7 +2,7 @@
 // range is refused with its path. A key without a value is treated as absent.
 
 import { isHiddenNamespace } from "@felix/service";
-import { parse } from "yaml";
+import { isAlias, isCollection, isNode, isPair, isScalar, parseDocument } from "yaml";
 import * as z from "zod";
 import { MAX_SHARDS } from "../core/mod.ts";
 import type { CacheDefinition } from "../core/mod.ts";
@@ -10,6 +10,8 @@ import { CatalogError, kafkaSettingsOf, retentionPolicy } from "./catalog_file.t
 import type { CatalogFile, ListedStream } from "./catalog_file.ts";
 
 const MAX_NAME_BYTES = 65_535;
+/** Maximum number of characters that all aliases of a file stand for. */
+const MAX_ALIASED_CHARACTERS = 4_000_000;
 
 const Name = z.string("must be a name, in quotes if it looks like a number").min(1).refine(
   (name) => new TextEncoder().encode(name).length <= MAX_NAME_BYTES,
@@ -113,13 +115,41 @@ export function catalogOf(document: unknown, hasStorage = false): CatalogFile {
   return { tenants: data.tenants.map(({ id }) => id), streams, caches };
 }
 
-function readYaml(text: string): unknown {
+/** The YAML of a catalog as plain values; `null` if it has none. @throws {CatalogError} */
+export function readYaml(text: string): unknown {
   try {
-    return parse(text, { maxAliasCount: 100 }) ?? null;
+    const document = parseDocument(text);
+    if (document.errors.length > 0) throw document.errors[0];
+    checkAliases(document.contents);
+    // The library's own limit counts aliases, however little they stand for.
+    return document.toJS({ maxAliasCount: -1 }) ?? null;
   } catch (error) {
     const message = error instanceof Error ? error.message.split("\n", 1)[0]! : String(error);
     throw new CatalogError(message, { cause: error });
   }
+}
+
+/** Adds up what the aliases stand for, without expanding them. @throws {CatalogError} */
+function checkAliases(root: unknown): void {
+  const anchored = new Map<string, number>();
+  let aliased = 0;
+  const sizeOf = (node: unknown): number => {
+    if (isPair(node)) return sizeOf(node.key) + sizeOf(node.value);
+    if (isAlias(node)) {
+      const size = anchored.get(node.source) ?? 0;
+      aliased += size;
+      if (aliased <= MAX_ALIASED_CHARACTERS) return size;
+      throw new CatalogError(`its aliases expand to over ${MAX_ALIASED_CHARACTERS} characters`);
+    }
+    if (!isNode(node)) return 0;
+    // An alias inside its own anchor would expand without end.
+    if (node.anchor) anchored.set(node.anchor, Infinity);
+    let size = 1 + (isScalar(node) ? node.source?.length ?? 0 : 0);
+    for (const item of isCollection(node) ? node.items : []) size += sizeOf(item);
+    if (node.anchor) anchored.set(node.anchor, size);
+    return size;
+  };
+  sizeOf(root);
 }
 
 function refusalOf({ issues }: z.ZodError): CatalogError {

@@ -5,10 +5,9 @@
 import { readFileOrNull } from "@felix/service";
 import { shardDirectoryName } from "@felix/storage";
 import { join, resolve } from "@std/path";
-import { parse } from "yaml";
 import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
 import type { JobRetention, KafkaSettings } from "../catalog/catalog_file.ts";
-import { KAFKA_FIELDS, parseCatalog } from "../catalog/parse_catalog.ts";
+import { KAFKA_FIELDS, parseCatalog, readYaml } from "../catalog/parse_catalog.ts";
 import { writeWhole } from "./development_token.ts";
 import { writeCatalog } from "./state.ts";
 
@@ -130,7 +129,9 @@ export class DevCatalog {
   /** Everything that the broker serves. Callers share the result, and must not change it. */
   served(): CatalogDocument {
     const text = Deno.readTextFileSync(join(this.#directory, "catalog.yml"));
-    if (this.#parsed?.text !== text) this.#parsed = { text, document: parse(text) };
+    if (this.#parsed?.text !== text) {
+      this.#parsed = { text, document: readYaml(text) as CatalogDocument };
+    }
     return this.#parsed.document;
   }
 

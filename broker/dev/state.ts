@@ -7,9 +7,9 @@ import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "@std/path";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { CatalogError } from "../catalog/catalog_file.ts";
-import { catalogOf, parseCatalog } from "../catalog/parse_catalog.ts";
+import { catalogOf, parseCatalog, readYaml } from "../catalog/parse_catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import { ensureDevelopmentKey, signDevelopmentToken, writeWhole } from "./development_token.ts";
 
@@ -155,7 +155,7 @@ function mergedCatalog(extra: string | null, base: Named): string {
     const text = readExtra(extra);
     try {
       parseCatalog(text);
-      merged = merge(base, parse(text) ?? {});
+      merged = merge(base, readYaml(text) as Named ?? {});
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new CatalogError(`--catalog ${extra}: ${reason}`, { cause: error });

@@ -5,6 +5,7 @@ import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { fsyncSettings } from "./child.ts";
+import { DevCatalog } from "./dev_catalog.ts";
 import { prepareState } from "./state.ts";
 
 Deno.test("a state directory is git-ignored unless it already existed", async () => {
@@ -39,4 +40,19 @@ Deno.test("the token of a state directory outlasts two months without a restart"
   const [, claims] = (await Deno.readTextFile(tokenFile)).split(".");
   const { exp } = JSON.parse(Buffer.from(claims!, "base64url").toString());
   assertGreater(exp, Date.now() / 1000 + 62 * 86_400);
+});
+
+Deno.test("hundreds of streams may share their retention through an alias", async () => {
+  await using folder = await temporaryFolder();
+  const retentionOf = (at: number) => at === 0 ? "&week { max_age_seconds: 604800 }" : "*week";
+  const streams = Array.from(
+    { length: 300 },
+    (_, at) => `{ name: s${at}, durable: true, retention: ${retentionOf(at)} }`,
+  );
+  const file = `${folder.path}/extra.yml`;
+  const text = `tenants: [{ id: t1, namespaces: [{ name: default, streams: [${streams}] }] }]`;
+  await Deno.writeTextFile(file, text);
+  const { directory } = await prepareState(`${folder.path}/state`, file, false);
+  const served = JSON.stringify(new DevCatalog(directory, file, false).served());
+  assertEquals(served.match(/604800/g)?.length, 300);
 });

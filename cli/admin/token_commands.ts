@@ -8,7 +8,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
-import { whole } from "../streams/input.ts";
+import { SETTINGS_FILE_BYTES, whole } from "../streams/input.ts";
 import { BOOTSTRAP_FLAGS, bootstrapAccess } from "./access.ts";
 import { printMembers, showing } from "./command_forms.ts";
 
@@ -21,7 +21,7 @@ const TOKEN_FLAGS: FlagTable = {
 };
 
 async function secretOf(call: Call): Promise<string> {
-  const text = decodeFile(await whole(call.host.read(call.args[0]))).trim();
+  const text = decodeFile(await whole(call.host.read(call.args[0]), SETTINGS_FILE_BYTES)).trim();
   return text === "" ? usageError("there is no token in the input") : text;
 }
 

@@ -11,7 +11,7 @@ export function table(head: readonly string[], given: readonly (readonly string[
     return cells.length > 0 && cells.every((cell) => /^\d[\da-z ]*$/.test(cell));
   });
   const widths = head.map((name, column) =>
-    Math.max(name.length, ...rows.map((row) => row[column]!.length))
+    rows.reduce((width, row) => Math.max(width, row[column]!.length), name.length)
   );
   return [head, ...rows].map((row) => {
     const cells = row.map((cell, column) =>
@@ -62,7 +62,7 @@ export function duration(ms: number): string {
 }
 
 /** Concatenates bytes and strings. */
-export function joinBytes(...pieces: readonly (Uint8Array | string)[]): Uint8Array {
+export function joinBytes(pieces: readonly (Uint8Array | string)[]): Uint8Array {
   const encoder = new TextEncoder();
   const parts = pieces.map((piece) => typeof piece === "string" ? encoder.encode(piece) : piece);
   const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));

@@ -67,8 +67,11 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
   const data = text === undefined ? await read() : new TextEncoder().encode(text);
   try {
     if (!call.flags.has("raw") && data.length > 0) fromJson(data);
-  } catch {
-    usageError(`DATA is not JSON, which workers expect: write '{"to":"ada"}', or add --raw`);
+  } catch (error) {
+    usageError(
+      `DATA is not JSON, which workers expect: write '{"to":"ada"}', or add --raw. ` +
+        (error as Error).message,
+    );
   }
   return data;
 }

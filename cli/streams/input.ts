@@ -1,14 +1,18 @@
 // Splits chunked input into records: one per line, or one in total. Batches are bounded, so no
 // input produces a frame that a broker rejects.
 
-import { encodingOf } from "@felix/client/internal";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { usageError } from "../flags.ts";
-import { joinBytes } from "../output/text.ts";
+import { joinBytes, size } from "../output/text.ts";
 
 /** Maximum records per batch. */
 const BATCH_RECORDS = 1000;
 /** Maximum line length, which is the maximum frame size. */
 const LINE_BYTES = 16 * 1024 * 1024;
+/** Maximum size of an input that is one record or value. A broker's own limit is usually lower. */
+const WHOLE_BYTES = 256 * 1024 * 1024;
+/** Maximum size of a file with settings, a token or certificates. */
+export const SETTINGS_FILE_BYTES = 4 * 1024 * 1024;
 const LINE_BREAK = 10;
 const CARRIAGE_RETURN = 13;
 
@@ -27,7 +31,7 @@ export async function* asText(
   let held: string = "";
   const convert = (bytes: Uint8Array, stream: boolean): Uint8Array => {
     try {
-      decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
+      decoder ??= new TextDecoder(getBOMEncoding(bytes) ?? "utf-8", { fatal: true });
       const text = (held + decoder.decode(bytes, { stream })).replaceAll("\r\n", "\n");
       // The next piece may begin with the rest of this line break.
       held = stream && text.endsWith("\r") ? "\r" : "";
@@ -37,7 +41,7 @@ export async function* asText(
     }
   };
   for await (const piece of pieces) {
-    start = start.length === 0 ? piece : joinBytes(start, piece);
+    start = start.length === 0 ? piece : joinBytes([start, piece]);
     const mayBeHalfMark = decoder === undefined && start.length < 2 && (start[0] ?? 0xFF) >= 0xFE;
     if (mayBeHalfMark) continue;
     yield convert(start, true);
@@ -85,7 +89,7 @@ export async function* lineBatches(
     let lines: Uint8Array[] = [];
     let from = 0;
     for (let end = piece.indexOf(LINE_BREAK); end >= 0; end = piece.indexOf(LINE_BREAK, from)) {
-      lines.push(joinBytes(...begun, piece.subarray(from, end)));
+      lines.push(joinBytes([...begun, piece.subarray(from, end)]));
       mayEndWithReturns = false;
       begun = [];
       begunBytes = 0;
@@ -96,18 +100,33 @@ export async function* lineBatches(
     }
     if (from < piece.length) begun.push(piece.subarray(from));
     begunBytes += piece.length - from;
-    if (begunBytes > maxLineBytes) usageError("a line of the input is too long for a record");
+    if (begunBytes > maxLineBytes) {
+      usageError(
+        `a line of the input is too long for a record: the limit is ${size(maxLineBytes)}`,
+      );
+    }
     if (lines.length > 0) yield lines;
   }
-  const rest = joinBytes(...begun);
+  const rest = joinBytes(begun);
   if (mayEndWithReturns) {
     yield* lineBatches([rest.map((byte) => byte === CARRIAGE_RETURN ? LINE_BREAK : byte)]);
   } else if (rest.length > 0) yield [rest];
 }
 
-/** Reads the whole input. */
-export async function whole(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  return joinBytes(...await Array.fromAsync(pieces));
+/** Reads the whole input. @throws {InvalidArgumentError} as soon as it exceeds `maxBytes` */
+export async function whole(
+  pieces: AsyncIterable<Uint8Array>,
+  maxBytes = WHOLE_BYTES,
+  name = "the input",
+): Promise<Uint8Array> {
+  const read: Uint8Array[] = [];
+  let readBytes = 0;
+  for await (const piece of pieces) {
+    readBytes += piece.length;
+    if (readBytes > maxBytes) usageError(`${name} is larger than the limit of ${size(maxBytes)}`);
+    read.push(piece);
+  }
+  return joinBytes(read);
 }
 
 /** Repeats a record `times` times, in batches of about 1 MiB. */

@@ -1,39 +1,37 @@
-// Parses the YAML subset of a client configuration file: one `key: value` per line, comments, and
-// quoted or plain scalars. Anything else is rejected with its line number.
+// Reads a client's configuration file: YAML with one level of keys and values. Rule: an error names
+// a line or a key, and never quotes the file, which may hold a secret.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
+import { yamlLibrary } from "../runtime/libraries.ts";
 
-function refuse(line: number, message: string): never {
-  throw new InvalidArgumentError({
-    message: `configuration file, line ${line}: ${message}`,
-    operation: "configure",
-  });
+function refuse(problem: string): never {
+  const message = `configuration file: ${problem}`;
+  throw new InvalidArgumentError({ message, operation: "configure" });
 }
 
-function scalar(text: string, line: number): string {
-  const single = /^'((?:[^']|'')*)'\s*(?:#.*)?$/.exec(text);
-  if (single !== null) return single[1]!.replaceAll("''", "'");
-  const double = /^"([^"\\]*)"\s*(?:#.*)?$/.exec(text);
-  if (double !== null) return double[1]!;
-  const plain = text.replace(/\s+#.*$/, "").trim();
-  if (/^[[{&*!|>%@`"']/.test(plain)) refuse(line, "only plain and quoted values are supported");
-  return plain;
+function documentsOf(text: string): unknown[] {
+  // With this schema every value stays text, as it is written.
+  const { loadAll, FAILSAFE_SCHEMA: schema } = yamlLibrary();
+  try {
+    return loadAll(text, { schema });
+  } catch (error) {
+    const line = ((error as { mark?: { line: number } }).mark?.line ?? 0) + 1;
+    return refuse(`line ${line} is not valid YAML, or repeats a key`);
+  }
 }
 
 /**
  * Reads a flat file of keys and values.
- * @throws {InvalidArgumentError} the file has nested values or a duplicate key
+ * @throws {InvalidArgumentError} the file is not YAML, or has nested values or a duplicate key
  */
 export function parseFlatYaml(text: string): Map<string, string> {
-  const values = new Map<string, string>();
-  for (const [index, raw] of text.replace(/^\ufeff/, "").split(/\r?\n/).entries()) {
-    const line = index + 1;
-    if (/^\s*(#.*)?$/.test(raw) || (index === 0 && raw.trim() === "---")) continue;
-    const entry = /^([A-Za-z_][\w.-]*)\s*:(?:\s+(.*))?$/.exec(raw);
-    if (entry === null) refuse(line, "expected `key: value` without indentation");
-    const key = entry[1]!;
-    if (values.has(key)) refuse(line, `${key} is set twice`);
-    values.set(key, scalar(entry[2] ?? "", line));
+  const [document, ...others] = documentsOf(text).filter((each) => each !== "");
+  if (document === undefined) return new Map();
+  if (typeof document !== "object" || Array.isArray(document) || others.length > 0) {
+    refuse("it must be one list of `key: value` lines");
   }
-  return values;
+  const entries = Object.entries({ ...document });
+  const nested = entries.find(([, value]) => typeof value !== "string");
+  if (nested !== undefined) refuse(`${nested[0]} must be one value`);
+  return new Map(entries as [string, string][]);
 }

@@ -9,6 +9,7 @@ interface Builtins {
   "node:path": typeof import("node:path");
   "node:process": { readonly argv: readonly string[] };
   "node:tls": typeof import("node:tls");
+  "node:url": typeof import("node:url");
 }
 
 /** Loads a module of Node. @throws {UnsupportedError} `runtime_unsupported` in browsers */

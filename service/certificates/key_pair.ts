@@ -56,7 +56,8 @@ export function certificateEndMs(cert: string): number {
 }
 
 function blocksIn(text: string, label: RegExp): string[] {
-  return [...text.replace(/\r\n?/g, "\n").replace(/^[ \t]+|[ \t]+$/gm, "").matchAll(BLOCK)]
+  const trimmed = text.split(/\r\n?|\n/).map((line) => line.trim()).join("\n");
+  return [...trimmed.matchAll(BLOCK)]
     .filter(([, name]) => label.test(name!))
     .map(([block]) => `${block}\n`);
 }

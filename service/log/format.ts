@@ -17,8 +17,11 @@ const REDACTED = "<redacted>";
 const SECRET_NAME = /token|secret|password|authorization|credential|private/i;
 /** Field names that look secret but hold paths, counts, ids or reasons. */
 const PLAIN_NAME = /(_file|_path|_count|_id|_reason)$|File$|Path$/;
-/** Three base64url parts, the first a JSON object: a JWT anywhere in a text. */
-const TOKEN_TEXT = /eyJ[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]*/g;
+/**
+ * Three base64url parts, the first a JSON object: a JWT anywhere in a text. A first part alone also
+ * matches, so that the search does not begin again at every `eyJ` inside it.
+ */
+const TOKEN_TEXT = /eyJ[\w-]+(\.[\w-]+\.[\w-]*)?/g;
 const URL_USER = /(https?:\/\/)[^/\s@]*@/gi;
 const MAX_TEXT = 4096;
 /** Control and invisible characters, except the harmless joiners used in words and emoji. */
@@ -94,7 +97,8 @@ function cleanValue(value: unknown, depth: number): unknown {
 
 /** Redacts tokens and URL credentials in `text`, and truncates it to `MAX_TEXT`. */
 export function cleanText(text: string): string {
-  const clean = text.replace(TOKEN_TEXT, REDACTED).replace(URL_USER, `$1${REDACTED}@`);
+  const clean = text.replace(TOKEN_TEXT, (found, rest) => rest === undefined ? found : REDACTED)
+    .replace(URL_USER, `$1${REDACTED}@`);
   return clean.length > MAX_TEXT ? `${clean.slice(0, MAX_TEXT)}...` : clean;
 }
 

@@ -5,7 +5,7 @@ import { createLog, lineWriter } from "./create_log.ts";
 import type { Logger } from "./logger.ts";
 import type { LogFilter } from "./filter.ts";
 import { filterFromRustLog, levelOf, parseLogFilter } from "./filter.ts";
-import { jsonLine, textLine } from "./format.ts";
+import { cleanText, jsonLine, textLine } from "./format.ts";
 import { LogGate } from "./log_gate.ts";
 
 function capture(filter: string, format: "json" | "text" = "json"): [Logger, string[]] {
@@ -162,4 +162,8 @@ Deno.test("the line writer handles short writes and a closed reader", () => {
   assertEquals(new TextDecoder().decode(Uint8Array.from(written)), "hello\n");
   broken = true;
   write("lost\n");
+});
+
+Deno.test("the search for tokens does not begin again inside a long word", () => {
+  assertEquals(cleanText("eyJ".repeat(2_000_000)).slice(0, 6), "eyJeyJ");
 });

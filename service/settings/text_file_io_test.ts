@@ -21,6 +21,7 @@ Deno.test("a file is decoded by its byte order mark, else as UTF-8, or is reject
   assertEquals(read([0xFF, 0xFE, ...codes.flatMap((code) => [code & 255, code >> 8])]), TEXT);
   assertEquals(read([0xFE, 0xFF, ...codes.flatMap((code) => [code >> 8, code & 255])]), TEXT);
   assertEquals(read([35, 13, 97, 13, 10]), "#\na\r\n");
+  assertEquals(read([0xEF, 0xBF, 0xBD]), "\ufffd");
   // Latin-1 text has no byte order mark and is not valid UTF-8, so it is rejected.
   const error = assertThrows(() => read(codes), ConfigError, "save it in that encoding");
   assertEquals(error.code, "bad_file");

@@ -44,7 +44,7 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
   raft: { workspace: ["storage"], external: ["node:", "@std/"] },
   service: {
     workspace: [],
-    external: ["node:", "@logtape/logtape", "@prometheus-io/client", "yaml"],
+    external: ["node:", "@exodus/bytes", "@logtape/logtape", "@prometheus-io/client", "yaml"],
   },
   broker: {
     workspace: ["wire", "transport", "storage", "service", "console", "gateway", "kafka"],
@@ -58,7 +58,7 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
     siblings: ["broker/replication"],
   },
   controlplane: {
-    workspace: ["raft", "storage", "service", "console"],
+    workspace: ["wire", "raft", "storage", "service", "console"],
     external: [
       "node:",
       "@std/",
@@ -68,14 +68,20 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
       "zod",
     ],
   },
-  client: { workspace: ["wire", "transport"], external: ["node:", "@std/"] },
+  client: {
+    workspace: ["wire", "transport"],
+    external: ["node:", "@std/", "@exodus/bytes", "js-yaml"],
+  },
   gateway: {
     workspace: ["client", "service", "transport"],
     external: ["node:", "@hono/hono", "zod"],
   },
   kafka: { workspace: [], external: ["node:zlib"] },
   console: { workspace: ["client"], external: ["node:", "@std/", "preact", "uplot"] },
-  cli: { workspace: [...PACKAGES, ...Object.keys(NESTED)], external: ["node:", "@std/"] },
+  cli: {
+    workspace: [...PACKAGES, ...Object.keys(NESTED)],
+    external: ["node:", "@std/", "@exodus/bytes", "smol-toml"],
+  },
 };
 
 /** Subpackages: their parent may import them, but they may not import it. */

@@ -1,5 +1,5 @@
-// The npm packages that each entry point pulls in: none for the client, and those of quiche and of
-// certificates only through their own entry points.
+// The npm packages that each entry point pulls in: for the client only those that read files, and
+// those of quiche and of certificates only through their own entry points.
 
 import { assertEquals } from "@std/assert";
 import { REPOSITORY_ROOT } from "./repository.ts";
@@ -28,9 +28,10 @@ const { imports } = JSON.parse(
 ) as { imports: Record<string, string> };
 const CERTIFICATES = [imports["@peculiar/x509"]!, imports["reflect-metadata"]!];
 const QUICHE = [imports["@matrixai/quic/native/index.js"]!];
+const FILE_READERS = [`${imports["@exodus/bytes"]}/encoding-lite.js`, imports["js-yaml"]!];
 
 const expected: [string, string[]][] = [
-  ["client/mod.ts", []],
+  ["client/mod.ts", FILE_READERS],
   ["transport/mod.ts", []],
   ["transport/certificates.ts", CERTIFICATES],
   ["transport/quiche.ts", QUICHE],
@@ -56,6 +57,7 @@ Deno.test("all packages share one version, and require the Deno version that CI 
 });
 
 const loaders: [string, string[]][] = [
+  ["client/runtime/libraries.ts", FILE_READERS],
   ["transport/certificates/by_name.ts", CERTIFICATES],
   ["transport/quiche/binding.ts", QUICHE],
 ];
@@ -63,6 +65,6 @@ const loaders: [string, string[]][] = [
 for (const [file, packages] of loaders) {
   Deno.test(`${file} lists the same packages as deno.json`, async () => {
     const text = await Deno.readTextFile(new URL(file, REPOSITORY_ROOT));
-    assertEquals([...text.matchAll(/"(npm:[^"]+)"/g)].map(([, name]) => name!).sort(), packages);
+    assertEquals([...new Set(text.match(/(?<=")npm:[^"]+/g))].sort(), packages);
   });
 }

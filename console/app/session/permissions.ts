@@ -56,7 +56,17 @@ export function allows(
   return has(object) || (part === undefined ? hasWithin(`${object}/`) : has(`${object}/${part}`));
 }
 
+/** Whether `object` fits `pattern`, in which `*` is any text. It never backtracks. */
 function matches(pattern: string, object: string): boolean {
-  const pieces = pattern.split("*").map((piece) => piece.replace(/[\\^$.+?()[\]{}|]/g, "\\$&"));
-  return new RegExp(`^${pieces.join(".*")}$`, "s").test(object);
+  const [first = "", ...pieces] = pattern.split("*");
+  const last = pieces.pop();
+  if (last === undefined) return pattern === object;
+  if (!object.startsWith(first)) return false;
+  let from = first.length;
+  for (const piece of pieces) {
+    const at = object.indexOf(piece, from);
+    if (at < 0) return false;
+    from = at + piece.length;
+  }
+  return object.slice(from).endsWith(last);
 }

@@ -28,6 +28,9 @@ const CASES: readonly (readonly [permissions: string, Need, boolean])[] = [
   ["cache.write:cache:t1/shop/c/user:*", ["cache.write", "c", "user:1"], true],
   ["cache.write:cache:t1/shop/c/user:*", ["cache.write", "c", "admin"], false],
   ["node.manage:node:n1", ["node.manage", "n2"], false],
+  ["node.manage:node:ab*ba", ["node.manage", "aba"], false],
+  // A regular expression would backtrack for years.
+  [`node.manage:node:${"*a".repeat(20)}*b`, ["node.manage", "a".repeat(60)], false],
   ["node.manage:cluster:*", ["node.manage", "n2"], true],
   ["rbac.view:tenant:t1", ["rbac.policy.manage"], false],
 ];

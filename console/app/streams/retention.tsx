@@ -16,7 +16,7 @@ async function queueRetentionMs(view: NamespaceView, name: string): Promise<numb
     (await groupsOf(view, name)).map(({ group }) => view.queue(name, { group }).settings()),
   );
   const limits = settings.filter(({ keep }) => keep).map(({ retentionMs }) => retentionMs ?? NaN);
-  return Math.max(0, ...limits) || 0;
+  return limits.reduce((longest, ms) => Math.max(longest, ms), 0) || 0;
 }
 
 /** A stream's retention in a few words. Its queues are asked only with `readsQueues`. */
