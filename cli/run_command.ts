@@ -10,11 +10,27 @@ import type { CommandHost } from "./host.ts";
 import { jsonLine } from "./output/text.ts";
 import { visible } from "./output/visible_text.ts";
 
+/**
+ * The host through which all text is written, so that none can control a terminal. Only bytes pass
+ * unchanged: they are a payload that the user asked for. Line breaks and tabs stay, so whoever
+ * puts a name into a line calls `visible` for it.
+ */
+function escaping(host: CommandHost): CommandHost {
+  // Most output is ASCII, for which this test is much faster.
+  const shown = (text: string) => /[^\t\n -~]/.test(text) ? visible(text, "\t\n") : text;
+  return {
+    ...host,
+    out: (text) => host.out(typeof text === "string" ? shown(text) : text),
+    err: (text) => host.err(shown(text)),
+  };
+}
+
 /** Runs `felix ARGS` and resolves to the exit code. */
 export async function runCommand(
-  host: CommandHost,
+  terminal: CommandHost,
   args: readonly string[],
 ): Promise<number> {
+  const host = escaping(terminal);
   try {
     const parsed = parseCommandLine(COMMANDS, args);
     if ("help" in parsed) host.out(helpText(COMMANDS, parsed.help));

@@ -16,6 +16,9 @@ export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";
 export { blocksOf } from "./publish/record_blocks.ts";
 export { credentialTokens } from "./token/credentials.ts";
 
+// What the console uses, which imports no other package.
+export { offeredCommand, type OfferedWord } from "@felix/wire/internal";
+
 // What only the `felix` command uses.
 export { adminOptionsOf, restOf } from "./admin/admin_client.ts";
 export { snake } from "./admin/http/names.ts";

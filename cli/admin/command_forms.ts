@@ -4,7 +4,7 @@
 import { AdminClient } from "@felix/client/admin";
 import { snake } from "@felix/client/internal";
 import { YES } from "../arguments.ts";
-import type { Call } from "../call.ts";
+import { type Call, placeText } from "../call.ts";
 import type { Command } from "../command.ts";
 import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
@@ -21,7 +21,7 @@ export interface Listing<Item> extends Described {
   readonly items: string;
   list(admin: AdminClient, call: Call): AsyncIterable<Item> | Promise<readonly Item[]>;
   /** Table columns: each header with a function that returns its cell. */
-  readonly columns: Readonly<Record<string, (item: Item) => unknown>>;
+  readonly columns: Readonly<Record<string, (item: Item, call: Call) => unknown>>;
 }
 
 /** A command that prints one resource, possibly after changing it. */
@@ -37,6 +37,8 @@ export interface Doing extends Described {
   readonly done: string;
   /** Confirmation prompt for an irreversible action. */
   readonly question?: (call: Call) => string;
+  /** For a question about something in a namespace: what the arguments say about that namespace. */
+  readonly within?: (call: Call) => Within;
   /** Performs the action; may resolve to a note to print. */
   run(admin: AdminClient, call: Call): Promise<string | void>;
 }
@@ -47,6 +49,25 @@ export async function adminClient(call: Call, isOpen = false): Promise<AdminClie
   return new AdminClient({ ...await adminOptions(call, isOpen), onWarning });
 }
 
+/** A namespace; the tenant and the name default to the call's. */
+interface Within {
+  readonly tenant?: string;
+  readonly namespace?: string;
+}
+
+/** Like `Call.confirm`, but first names the control plane, and the tenant or namespace. */
+export async function confirmOnCluster(
+  call: Call,
+  question: string,
+  within?: Within,
+): Promise<void> {
+  if (call.flags.has("yes")) return;
+  const options = await adminOptions(call, false);
+  const namespace = within && (within.namespace ?? options.namespace ?? "default");
+  const place = placeText(String(options.url), within?.tenant ?? options.tenant, namespace);
+  call.confirm(`${place}: ${question}`);
+}
+
 export function listing<Item extends object>(of: Listing<Item>): Command {
   return {
     ...described(of),
@@ -55,7 +76,7 @@ export function listing<Item extends object>(of: Listing<Item>): Command {
       const list = of.list(admin, call);
       const items = list instanceof Promise ? await list : await Array.fromAsync(list);
       const cells = Object.values(of.columns);
-      const rows = items.map((item) => cells.map((cell) => textOf(cell(item))));
+      const rows = items.map((item) => cells.map((cell) => textOf(cell(item, call))));
       call.print({ [of.items]: forScripts(items) }, table(Object.keys(of.columns), rows));
     },
   };
@@ -85,7 +106,7 @@ export function doing(of: Doing): Command {
     ...described(of),
     ...(question === undefined ? {} : { flags: { ...flags, ...YES } }),
     async run(call) {
-      if (question !== undefined) call.confirm(question(call));
+      if (question !== undefined) await confirmOnCluster(call, question(call), of.within?.(call));
       using admin = await adminClient(call);
       const note = await of.run(admin, call);
       const names = takes.toLowerCase().split(" ");

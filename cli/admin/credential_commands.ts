@@ -93,7 +93,7 @@ async function save(call: Call, file: string, place: Place, issued: IssuedCreden
     await call.host.writePrivateFile(file, credentialsText({ name, secret, ...place, brokers }));
   } catch (cause) {
     const message = `${file} cannot be written (${(cause as Error).message}), so the secret is ` +
-      `lost: run felix credential rotate ${name} --out FILE`;
+      `lost: run ${call.offer(["credential", "rotate", name, { out: "FILE" }])}`;
     throw new FelixError("not_saved", { message, operation: "credential", cause });
   }
   const text = `wrote ${file}; keep it secret, and use it with connect({ credentials }) or ` +

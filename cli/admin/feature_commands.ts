@@ -3,7 +3,7 @@
 import type { Features } from "@felix/client/admin";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { listing, showing } from "./command_forms.ts";
+import { confirmOnCluster, listing, showing } from "./command_forms.ts";
 import { YES } from "../arguments.ts";
 import { usageError } from "../flags.ts";
 
@@ -33,14 +33,17 @@ export const FEATURE_COMMANDS: readonly Command[] = [
       "feature finalize --all --dry-run",
       "feature finalize replicated_streams --yes",
     ],
-    show(admin, call) {
+    async show(admin, call) {
       const dryRun = call.flags.has("dry-run");
       if (call.flags.has("all") === (call.args.length > 0)) {
         usageError("give either FEATURE or --all");
       }
       if (call.flags.has("all")) return finalizeAll(admin.features, call, dryRun);
       if (!dryRun) {
-        call.confirm(`Enable ${call.args[0]} permanently? Brokers without it can no longer join.`);
+        await confirmOnCluster(
+          call,
+          `Enable ${call.args[0]} permanently? Brokers without it can no longer join.`,
+        );
       }
       return admin.features.finalize(call.args[0]!, { dryRun });
     },
@@ -52,6 +55,6 @@ async function finalizeAll(api: Features, call: Call, dryRun: boolean): Promise<
   if (features.length === 0) return { features, dryRun, note: "All of them are enabled already." };
   const note = "There is no way back to a release without them.";
   if (dryRun) return { features, dryRun, note };
-  call.confirm(`Enable ${features.join(", ")} permanently? ${note}`);
+  await confirmOnCluster(call, `Enable ${features.join(", ")} permanently? ${note}`);
   return { ...await api.finalizeAll(), note };
 }

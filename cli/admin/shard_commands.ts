@@ -13,7 +13,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
-import { size } from "../output/text.ts";
+import { size, withPlace } from "../output/text.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 const CACHE: FlagTable = { cache: { summary: "SHARD belongs to a cache" } };
@@ -142,6 +142,7 @@ const SHARD_COMMANDS: readonly Command[] = [
       },
     },
     examples: ["shard abandon orders/0 --yes", "shard abandon orders/0 --keep broker-2 --yes"],
+    within: readShard,
     question(call) {
       const { name, shard } = readShard(call);
       const keep = call.flags.text("keep");
@@ -211,8 +212,8 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
       HALTED: ({ halted }) => halted?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
       "NOT IN SYNC": ({ outOfSync }) =>
         outOfSync?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
-      "WAITS FOR": ({ remedy, awaitsFeature, awaitsSpace }) => {
-        if (remedy !== undefined) return `an operator: ${remedy}`;
+      "WAITS FOR": ({ remedy, awaitsFeature, awaitsSpace }, call) => {
+        if (remedy !== undefined) return `an operator: ${withPlace(remedy, call.offer([]))}`;
         return awaitsSpace ? "disk space" : awaitsFeature;
       },
     },

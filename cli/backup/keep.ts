@@ -1,6 +1,7 @@
 // How many backups a directory keeps (spec/backup.md §2). Rule: a command without `--keep` deletes
 // no backup that an earlier `--keep` retains.
 
+import { offeredCommand } from "@felix/wire/internal";
 import { usageError } from "../flags.ts";
 import type { BackupFolder } from "./folder.ts";
 
@@ -37,6 +38,6 @@ export async function rememberKeep(folder: BackupFolder, keep: number): Promise<
   if (count <= DEFAULT_KEEP) return;
   usageError(
     `${folder.path} has ${count} backups and does not say how many to keep, so all of them ` +
-      `stay: run felix backup prune ${folder.path} --keep N once`,
+      `stay: run ${offeredCommand(["backup", "prune", folder.path, { keep: "N" }])} once`,
   );
 }

@@ -2,6 +2,7 @@
 // not as it was when the backup began is named.
 
 import { FelixError } from "@felix/client";
+import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import type { BackupFolder } from "./folder.ts";
 import { kindOf, labelOf, outdatedShards, piecesIn, resourcesOf, shardId } from "./manifest.ts";
@@ -17,6 +18,7 @@ export interface Missing {
 
 /** What `steps` leave missing. Reads other backups to find intact copies of damaged ones. */
 export async function missingAfter(
+  call: Call,
   folder: BackupFolder,
   manifest: Manifest,
   steps: readonly Step[],
@@ -29,8 +31,8 @@ export async function missingAfter(
     const outdated = outdatedShards(manifest, source);
     if (problem !== null) {
       const remedy = problem instanceof FelixError && problem.code === "backup_damaged"
-        ? await otherCopy(folder, manifest, step)
-        : `Remove the cause, then run ${commandFor(folder, manifest, step)}`;
+        ? await otherCopy(call, folder, manifest, step)
+        : `Remove the cause, then run ${commandFor(call, folder, manifest, step)}`;
       const blocked = step.isReserved
         ? `. Until you restore or delete this ${kindOf(target)}, it is not served, and ` +
           "felix backup create may refuse to run"
@@ -88,7 +90,12 @@ export async function refuseFlawed(
   );
 }
 
-async function otherCopy(folder: BackupFolder, manifest: Manifest, step: Step): Promise<string> {
+async function otherCopy(
+  call: Call,
+  folder: BackupFolder,
+  manifest: Manifest,
+  step: Step,
+): Promise<string> {
   const id = shardId(step.source, 0);
   for (const other of (await folder.usable()).reverse()) {
     const source = resourcesOf(other.metadata).find((each) => shardId(each, 0) === id);
@@ -96,19 +103,20 @@ async function otherCopy(folder: BackupFolder, manifest: Manifest, step: Step): 
     if (outdatedShards(other, source).length > 0) continue;
     if (await folder.damageOf(piecesIn(other, source)) !== null) continue;
     return `The backup of ${other.started_at} has an intact copy: ${
-      commandFor(folder, other, step)
+      commandFor(call, folder, other, step)
     }`;
   }
   return "No other backup here has an intact copy: take the file from a copy of the directory, " +
-    `then run ${commandFor(folder, manifest, step)}`;
+    `then run ${commandFor(call, folder, manifest, step)}`;
 }
 
 function commandFor(
+  call: Call,
   { path }: BackupFolder,
   { number }: Manifest,
   { source, target }: Step,
 ): string {
   const [from, to] = [source, target].map((each) => labelOf(each).replace(/^\w+ /, ""));
-  return `felix backup restore ${path} ${from} --backup ${number}` +
-    `${kindOf(source) === "cache" ? " --cache" : ""}${from === to ? "" : ` --as ${to}`}`;
+  const flags = { backup: number, cache: kindOf(source) === "cache", as: from !== to && to };
+  return call.offer(["backup", "restore", path, from!, flags]);
 }

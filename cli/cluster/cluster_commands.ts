@@ -7,6 +7,7 @@ import { isIP } from "node:net";
 import { join, sep } from "node:path";
 import { AdminError } from "@felix/client/admin";
 import type { AdminClient } from "@felix/client/admin";
+import { offeredCommand, type OfferedWord, quotedForWindows } from "@felix/wire/internal";
 import { adminClient } from "../admin/command_forms.ts";
 import { brokerPermissions } from "../admin/credential_commands.ts";
 import { YES } from "../arguments.ts";
@@ -172,15 +173,14 @@ function adminPermissions(tenant: string): string[] {
   ].sort();
 }
 
-/** A path as it can be pasted into a shell; Windows' shells need double quotes. */
-function shellWord(path: string): string {
-  if (/^[\w@+=:./-]+$/.test(path)) return path;
-  return sep === "/" ? `'${path.replaceAll("'", "'\\''")}'` : `"${path}"`;
+/** A command with paths of this machine, as its shell reads them. */
+function withPaths(words: readonly OfferedWord[]): string {
+  return offeredCommand(words, sep === "/" ? undefined : quotedForWindows);
 }
 
 function startLines(parent: string, machines: readonly Machine[]): string {
   return machines.map((machine) =>
-    `  felix server ${shellWord(join(parent, nodeName(machine)))}    # on ${machine.host}\n`
+    `  ${withPaths(["server", join(parent, nodeName(machine))])}    # on ${machine.host}\n`
   ).join("");
 }
 
@@ -242,7 +242,7 @@ async function init(call: Call): Promise<void> {
   call.print(
     { admin: context, machines: machines.map((one) => describe(out, one)) },
     `Copy each directory to its machine, and start it there:\n\n${startLines(out, machines)}\n` +
-      `Then:\n\n  felix --context ${shellWord(context)} cluster status\n\n` +
+      `Then:\n\n  ${withPaths(["cluster", "status", { context }])}\n\n` +
       `${context} holds the CA's key and the administrator's secret: back it up, and keep it ` +
       `private.\n${portsNote(ports, machines)}${kafkaNote(ports, machines)}` +
       toleranceNote(machines),

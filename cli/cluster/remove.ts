@@ -4,7 +4,8 @@
 import { FelixError } from "@felix/client";
 import { AdminError } from "@felix/client/admin";
 import type { AdminClient, Eviction } from "@felix/client/admin";
-import { adminClient } from "../admin/command_forms.ts";
+import { withPlace } from "../output/text.ts";
+import { adminClient, confirmOnCluster } from "../admin/command_forms.ts";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import { visible } from "../output/visible_text.ts";
@@ -32,8 +33,8 @@ export async function removeMachine(call: Call): Promise<void> {
   const name = nodeName({ id });
   await withRetries(() => admin.members.remove(id, { dryRun: true }));
   const held = await evictAll(admin, name, true);
-  if (held.remaining > 0) await checkMovable(admin, name, held);
-  call.confirm(`Remove ${name} from the cluster permanently?`);
+  if (held.remaining > 0) await checkMovable(call, admin, name, held);
+  await confirmOnCluster(call, `Remove ${name} from the cluster permanently?`);
   await evict(call, admin, id, waitMs);
   const workers = await workersOf(admin, name);
   for (const worker of workers) await ifPresent(() => admin.nodes.deregister(worker));
@@ -97,18 +98,25 @@ async function evictAll(admin: AdminClient, machine: string, dryRun: boolean): P
 }
 
 /** Throws if the shards of machine `name` cannot be moved without an operator's help. */
-async function checkMovable(admin: AdminClient, name: string, held: Eviction): Promise<void> {
-  refuseStranded(name, held);
+async function checkMovable(
+  call: Call,
+  admin: AdminClient,
+  name: string,
+  held: Eviction,
+): Promise<void> {
+  refuseStranded(call, name, held);
   if (!await admin.placement.isPaused()) return;
-  const message = `${name} has shards, and moves are paused: run felix placement resume`;
+  const message = `${name} has shards, and moves are paused: run ` +
+    call.offer(["placement", "resume"]);
   throw new FelixError("conflict", { message, operation: "cluster remove" });
 }
 
-function refuseStranded(name: string, { shards }: Eviction): void {
+function refuseStranded(call: Call, name: string, { shards }: Eviction): void {
   const remedies = shards.flatMap(({ remedy }) => remedy ?? []);
   if (remedies.length === 0) return;
-  const message = `${name} has shards that wait for an operator: ${remedies[0]}. ` +
-    "felix placement replication --lacking lists them all";
+  const remedy = withPlace(remedies[0]!, call.offer([]));
+  const message = `${name} has shards that wait for an operator: ${remedy}. ` +
+    `${call.offer(["placement", "replication", { lacking: true }])} lists them all`;
   throw new FelixError("conflict", { message, operation: "cluster remove" });
 }
 
@@ -122,13 +130,13 @@ async function evict(call: Call, admin: AdminClient, id: number, waitMs: number)
     await withRetries(() => admin.members.remove(id, { dryRun: true }));
     const held = await evictAll(admin, name, false);
     if (held.remaining === 0) return;
-    refuseStranded(name, held);
+    refuseStranded(call, name, held);
     const { reason } = held.shards[0]!;
     const state = reason === "seat" ? "changing their replica sets" : reason;
     const progress = `${name} still has ${held.remaining} shard(s): ${state}`;
     if (performance.now() >= deadline) {
       const message = `${progress}. Run the command again to continue, or cancel the removal ` +
-        `with felix node activate ${name}`;
+        `with ${call.offer(["node", "activate", name])}`;
       throw new FelixError("timeout", { message, operation: "cluster remove" });
     }
     if (held.remaining !== reported && !call.json) call.host.err(`${visible(progress)}\n`);

@@ -5,6 +5,7 @@
 import { dirname, join } from "node:path";
 import type { Credentials } from "@felix/client";
 import { credentialsText, readCredentials } from "@felix/client/internal";
+import { offeredCommand } from "@felix/wire/internal";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import { openAdminDirectory } from "./admin_directory.ts";
@@ -151,7 +152,7 @@ export async function renewCertificates(call: Call): Promise<void> {
   const caEndMs = validityOf(authorities.signing.cert).endMs;
   const endMs = Math.min(wantedEnd.getTime(), caEndMs);
   const next = nextStep(authorities);
-  const renew = `felix --context ${admin} cluster renew`;
+  const renew = offeredCommand(["cluster", "renew", { context: admin }]);
   const lines = [
     `The new certificates are valid until ${dayOf(endMs)}. Copy these files into each machine's ` +
     "directory; servers load them within 30 seconds:\n\n",

@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { FelixError } from "@felix/client";
 import { credentialsText, formatAddress } from "@felix/client/internal";
+import { offeredCommand } from "@felix/wire/internal";
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
 import { table } from "../output/text.ts";
@@ -68,9 +69,10 @@ export async function recoverMachine(call: Call): Promise<void> {
   if (data !== undefined) await warnOfOwner(call, data);
   const { removedBrokers, shards, lastWriteMs, oldMetadata } = recovery;
   const remaining = machines.filter((one) => one !== machine).map(({ host }) => host);
+  const add = offeredCommand(["cluster", "add", { hosts: remaining.join(), replace: true }]);
   const next = remaining.length === 0
     ? "add machines with felix cluster add"
-    : `write new directories for the others: felix cluster add --hosts ${remaining} --replace`;
+    : `write new directories for the others: ${add}`;
   call.print(
     {
       recovered: isConfirmed,

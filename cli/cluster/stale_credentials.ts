@@ -29,13 +29,9 @@ export function staleNote(
   problem: (names: string) => string,
 ): string {
   if (credentials.length === 0) return "";
-  const context = call.flags.text("context");
-  return `${
-    problem(visible(credentials.map(({ name }) => name).join(", ")))
-  }, so replace each:\n\n` +
-    `  felix ${
-      context ? `--context ${context} ` : ""
-    }credential rotate NAME --grace-seconds 3600\n\n`;
+  const names = visible(credentials.map(({ name }) => name).join(", "));
+  const rotate = call.offer(["credential", "rotate", "NAME", { "grace-seconds": 3600 }]);
+  return `${problem(names)}, so replace each:\n\n  ${rotate}\n\n`;
 }
 
 /** Warns if addresses are set that take the place of the file's, also in rotated files. */

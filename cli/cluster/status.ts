@@ -163,11 +163,7 @@ export async function showStatus(call: Call): Promise<void> {
     return call.printLine(json, "A single development broker is running; it has no cluster.");
   }
   const { machines, shards, balance } = state;
-  const context = call.flags.text("context");
-  const { summary, problems, notices, canStopMachine } = verdictOf(
-    state,
-    context ? `felix --context ${context}` : "felix",
-  );
+  const { summary, problems, notices, canStopMachine } = verdictOf(state, call.offer([]));
   const counts = countsOf(state);
   const rows = machines.map(({ host, member, broker, workers }) => [
     host,

@@ -3,6 +3,8 @@
 // control plane has checked that any one machine may be stopped.
 
 import type { Balance, Finding, ShardCopies } from "@felix/client/admin";
+import { offeredCommand } from "@felix/wire/internal";
+import { withPlace } from "../output/text.ts";
 import { machineOf } from "./directories.ts";
 
 export interface MachineState {
@@ -53,8 +55,7 @@ export function verdictOf(state: ClusterState, felix: string): Verdict {
     code.startsWith("member_") &&
     seen.some((own) => own.code.startsWith("member_") && own.host === host);
   const reported = state.findings?.filter((finding) => !isRepeated(finding));
-  const withContext = (text: string) =>
-    text.replace(/\bfelix(?= (?!server|cluster recover))/g, () => felix);
+  const withContext = (text: string) => withPlace(text, felix);
   const all = [...seen, ...reported ?? fallbackFindings(state)].map((finding): Finding => {
     const { advice, command } = finding;
     if (command === undefined) return { ...finding, advice: withContext(advice) };
@@ -134,7 +135,7 @@ function* ownFindings(state: ClusterState): Generator<Finding> {
       problem: `the file of credential ${name} lists only the first machine, so its clients ` +
         "cannot start while that one is stopped",
       advice: "write a new file, and distribute it within an hour",
-      command: `felix credential rotate ${name} --grace-seconds 3600`,
+      command: offeredCommand(["credential", "rotate", name, { "grace-seconds": 3600 }]),
     };
   }
   if (shards !== null && machines.every(({ broker }) => broker === null)) {
@@ -172,7 +173,7 @@ function* fallbackFindings(state: ClusterState): Generator<Finding> {
       ? warning(
         "broker_draining",
         `${nodeId} is draining`,
-        `to keep it: felix node activate ${nodeId}`,
+        `to keep it: ${offeredCommand(["node", "activate", nodeId])}`,
       )
       : warning("broker_down", `the broker on ${host} is not serving`, "read its log and start it");
     yield { ...found, nodeId, host };

@@ -80,3 +80,12 @@ export function size(bytes: number): string {
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
 }
+
+/**
+ * Makes the commands in a server's advice begin with `felix`, which has the flags of this call.
+ * Commands that act on a directory take no such flags, and quoted names stay as they are.
+ */
+export function withPlace(advice: string, felix: string): string {
+  const found = /(?<=[ =]\$?)(?:'[^']*'|\\')+|(?<!\S)felix(?= (?!server|cluster recover)[a-z])/g;
+  return advice.replace(found, (text) => text === "felix" ? felix : text);
+}

@@ -94,7 +94,9 @@ async function eachDeadLetter(
 ): Promise<void> {
   const [stream, name, ...letters] = call.args as [string, string, ...string[]];
   const references = letters.map(readClaim);
-  if (verb === "discard") call.confirm(`Discard ${letters.join(", ")} of ${name} permanently?`);
+  if (verb === "discard") {
+    await call.confirmInNamespace(`Discard ${letters.join(", ")} of ${name} permanently?`);
+  }
   await using client = await call.connect();
   for (const { shard, offset } of references) {
     await client.group(stream, name)[verb]({ shard, offset });

@@ -2,6 +2,7 @@
 
 import { FelixError, NotFoundError } from "@felix/client";
 import type { QueueSettings, ScheduleRule } from "@felix/client";
+import { visible } from "../output/visible_text.ts";
 import { doing, showing } from "../admin/command_forms.ts";
 import { CONSISTENCY, SPREAD, spreadOf } from "../admin/settings.ts";
 import { YES } from "../arguments.ts";
@@ -52,7 +53,9 @@ async function list(call: Call): Promise<void> {
 async function drain(call: Call): Promise<void> {
   const delayed = call.flags.has("delayed");
   const states = delayed ? "waiting, retrying and delayed" : "waiting and retrying";
-  call.confirm(`Cancel all ${states} jobs of ${call.args[0]}? They will never run.`);
+  await call.confirmInNamespace(
+    `Cancel all ${states} jobs of ${call.args[0]}? They will never run.`,
+  );
   await using client = await call.connect();
   const cancelled = await queueOf(client, call).drain({ delayed });
   call.printLine({ cancelled }, `cancelled ${cancelled}`);
@@ -84,7 +87,9 @@ async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> 
     keep: settings.keep,
     group: groupOf(call),
   };
-  const lines = Object.entries(state).map(([name, value]) => `${name.padEnd(19)}${value ?? "-"}\n`);
+  const lines = Object.entries(state).map(([name, value]) =>
+    `${name.padEnd(19)}${visible(String(value ?? "-"))}\n`
+  );
   call.print(state, lines.join(""));
 }
 
@@ -226,6 +231,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     takes: "QUEUE",
     summary: "delete a queue's stream, with the jobs and schedules of all its groups",
     examples: ["queue delete mail --yes"],
+    within: () => ({}),
     question: ({ args }) =>
       `Delete the stream ${args[0]} with all its records, jobs and schedules?`,
     done: "deleted",

@@ -18,7 +18,9 @@ async function trim(call: Call): Promise<void> {
   const shard = flags.count("shard") ?? 0;
   const note = flags.text("note");
   const options = { shard, ...(note === undefined ? {} : { headers: note }) };
-  call.confirm(`Remove the records of ${name} before ${shard}:${before} permanently?`);
+  await call.confirmInNamespace(
+    `Remove the records of ${name} before ${shard}:${before} permanently?`,
+  );
   await using client = await call.connect();
   const stream = client.stream(name);
   const { shards } = await stream.routing();

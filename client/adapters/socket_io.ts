@@ -12,6 +12,7 @@
  * @module
  */
 
+import { offeredCommand } from "@felix/wire/internal";
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { microtask } from "../internal/microtask.ts";
@@ -53,13 +54,14 @@ export async function socketIoAdapter<Adapter extends object>(
 
 /** Refuses a stream that would grow for ever, unless servers already depend on it. */
 async function checkRetention(
-  stream: StreamHandle & Partial<Pick<FelixStream, "lacksRetention">>,
+  stream: StreamHandle & Partial<Pick<FelixStream, "lacksRetention" | "tenant">>,
   onError: (error: Error) => void,
 ): Promise<void> {
   if (!await stream.lacksRetention?.()) return;
-  const { namespace, name } = stream;
+  const { tenant, namespace, name } = stream;
+  const flags = { tenant, namespace, "max-age-seconds": 600 };
   const message = `the stream ${namespace}/${name} has no retention, so it would grow for ever. ` +
-    `Run \`felix stream update ${name} --namespace ${namespace} --max-age-seconds 600\`, and ` +
+    `Run \`${offeredCommand(["stream", "update", name, flags])}\`, and ` +
     "write create: { retentionMs: 600_000 } for a new stream";
   const error = new InvalidArgumentError({ message, operation: OPERATION });
   const { records } = await stream.read({ shard: 0, last: 1 });

@@ -74,7 +74,7 @@ export class Creator {
       const call = { operation, resource: route.resource, guard };
       const ask = () => this.#queries.limits(route.kind, route.namespace, route.name);
       const found = await withRetries(this.#core, call, ask);
-      if (found !== null) compareLimits(route, wanted, found);
+      if (found !== null) compareLimits(this.#core.settings.tenant, route, wanted, found);
     });
   }
 

@@ -2,6 +2,7 @@
 // a stream or cache that was created with others. A setting that is not named is never compared.
 
 import type { LimitsViewMessage } from "@felix/wire";
+import { offeredCommand } from "@felix/wire/internal";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { QueueRetention } from "../jobs/queue_types.ts";
 import type { Route } from "../routing/route.ts";
@@ -71,28 +72,33 @@ export function compareShards(route: Route, { shards }: Wanted, found: number): 
 }
 
 /** Refuses other limits, unless they were changed on purpose. @throws {InvalidArgumentError} */
-export function compareLimits(route: Route, wanted: Wanted, found: LimitsViewMessage): void {
+export function compareLimits(
+  tenant: string,
+  route: Route,
+  wanted: Wanted,
+  found: LimitsViewMessage,
+): void {
   if (!found.as_created) return;
   const { retentionMs, retentionBytes, maxBytes } = wanted;
   const limits = [
-    ["retentionMs", "--max-age-seconds", retentionMs && secondsOf(retentionMs), 1000],
-    ["retentionBytes", "--max-size-bytes", retentionBytes, 1],
-    ["maxBytes", "--max-bytes", maxBytes, 1],
+    ["retentionMs", "max-age-seconds", retentionMs && secondsOf(retentionMs), 1000],
+    ["retentionBytes", "max-size-bytes", retentionBytes, 1],
+    ["maxBytes", "max-bytes", maxBytes, 1],
   ] as const;
   const differences: string[] = [];
-  const flags: string[] = [];
+  const flags: Record<string, number> = {};
   for (const [name, flag, asked, unit] of limits) {
     const stored = Number((name === "retentionMs" ? found.max_age_seconds : found.max_bytes) ?? 0);
     if (asked === undefined || asked === stored) continue;
     const had = stored === 0 ? `no ${name}` : `${name}: ${stored * unit}`;
     differences.push(`${had}, but create asks for ${wanted[name]}`);
-    flags.push(`${flag} ${asked}`);
+    flags[flag] = asked;
   }
-  if (flags.length === 0) return;
+  if (differences.length === 0) return;
   const { kind, namespace, name, resource } = route;
   throw settingsDiffer(
     route,
     `${kind} ${resource} was created with ${differences.join("; and with ")}. To change it, run ` +
-      `\`felix ${kind} update ${name} --namespace ${namespace} ${flags.join(" ")}\``,
+      `\`${offeredCommand([kind, "update", name, { tenant, namespace }, flags])}\``,
   );
 }

@@ -2,6 +2,7 @@
 // here, and only if the response has no code (spec/client.md §4, rules 1 and 2).
 
 import { retryFromText } from "@felix/wire";
+import { offeredCommand } from "@felix/wire/internal";
 import {
   AuthError,
   ClosedError,
@@ -107,7 +108,9 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
 
 /** The end of the message for a stream or cache that does not exist. */
 export function howToCreate(kind: string): string {
-  return `; create it with \`felix ${kind} create\`, or with { create: true } in the client, ` +
+  return `; create it with \`${
+    offeredCommand([kind, "create"])
+  }\`, or with { create: true } in the client, ` +
     "which creates each name only once; on a standalone broker, list it in the catalog file";
 }
 

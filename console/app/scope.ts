@@ -2,6 +2,7 @@
 
 import type { FelixClient, NamespaceView } from "@felix/client";
 import type { AdminClient } from "@felix/client/admin";
+import type { OfferedWord } from "@felix/client/internal";
 import { type Context, createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Need } from "./session/permissions.ts";
@@ -17,7 +18,7 @@ export interface Scope {
   /** Builds the URL fragment of a page in this namespace. */
   readonly link: (...parts: readonly string[]) => string;
   /** The `felix` command with these arguments, for this namespace. */
-  readonly command: (...words: readonly string[]) => string;
+  readonly command: (...words: readonly OfferedWord[]) => string;
   /** Whether the user has a permission here; `false` until the tokens are known. */
   readonly can: (need: Need) => boolean;
   /** Shows a short message. */

@@ -3,13 +3,13 @@
 import { UnsupportedError } from "@felix/client/errors";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { offeredCommand } from "@felix/client/internal";
 import { PAGES } from "./pages.ts";
 import { href, parseRoute, type Route } from "./route.ts";
 import { type Scope, ScopeContext, useScope } from "./scope.ts";
 import { allows } from "./session/permissions.ts";
 import type { Session } from "./session/session.ts";
 import { diagnose } from "./ui/diagnosis.ts";
-import { commandLine } from "./ui/format.ts";
 import { Badge, Heading } from "./ui/layout.tsx";
 import { type Query, useQuery } from "./ui/query.ts";
 import { Empty, Problem } from "./ui/states.tsx";
@@ -37,7 +37,7 @@ export function Shell(
       client: () => session.client(),
       data: async () => (await session.client()).namespace(namespace),
       link: (...parts) => href(namespace, ...parts),
-      command: (...words) => commandLine([...words, "-n", namespace]),
+      command: (...words) => offeredCommand([...words, { tenant: session.tenant, namespace }]),
       notify,
     };
   }, [session, namespace]);

@@ -1,6 +1,7 @@
 // Advises operators on shards that placement cannot recover (spec/controlplane.md §9.8). It
 // suggests only commands that `operator_moves.ts` accepts.
 
+import { offeredCommand } from "@felix/wire/internal";
 import type { ShardAssignment } from "../model/records.ts";
 import { furthest } from "./choose.ts";
 import { currentReport, isHalted, isHaltedNow, members, reportLifetimeMs } from "./evidence.ts";
@@ -67,11 +68,12 @@ export function remedyFor(pass: Pass, shard: Shard): string | undefined {
   const usable = counted.filter((id) => canKeep(pass, shard, current, id));
   const survivor = furthest(pass.fleet, shard, usable);
   const name = `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}`;
-  const command = `felix shard abandon ${name}${key.kind === "cache" ? " --cache" : ""}`;
+  const abandon = (keep?: string): string =>
+    offeredCommand(["shard", "abandon", name, { cache: key.kind === "cache", keep }]);
   const start = gone.length > 0
     ? `start ${gone.join(" or ")}`
     : `put back the data directory of ${wiped.join(" or ")}`;
-  if (survivor !== undefined) return `${start}, or accept a loss: ${command} --keep ${survivor}`;
+  if (survivor !== undefined) return `${start}, or accept a loss: ${abandon(survivor)}`;
   const isSettling = counted.some((id) => !gone.includes(id) && hasItsDisk(pass, current, id));
-  return isSettling ? start : `${start}, or lose its records: ${command}`;
+  return isSettling ? start : `${start}, or lose its records: ${abandon()}`;
 }

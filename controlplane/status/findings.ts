@@ -2,6 +2,7 @@
 // critical finding, warning, `few_machines` or `few_replicas`, any one machine may safely be
 // stopped. The CLI, the metrics and the console all show this list.
 
+import { offeredCommand } from "@felix/wire/internal";
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Cache, ShardKey, Stream } from "../model/records.ts";
 import type { PlacementInput } from "../placement/input.ts";
@@ -53,7 +54,7 @@ export function findingsOf(
       problem: `every broker supports the feature ${feature}, but it is off`,
       advice: "once you will not downgrade, felix feature finalize --all ends the upgrade " +
         "permanently; for this feature alone",
-      command: `felix feature finalize ${feature}`,
+      command: offeredCommand(["feature", "finalize", feature]),
     })),
   ].map((found) => ({ ...found, severity: SEVERITIES[found.code] }))
     .sort((one, other) => URGENCY.indexOf(one.code) - URGENCY.indexOf(other.code));

@@ -5,6 +5,7 @@
 import type { MemberStatus } from "@felix/raft";
 import { machineOf } from "@felix/service";
 import { BASELINE_FEATURES } from "@felix/service/internal";
+import { offeredCommand } from "@felix/wire/internal";
 import { CLOCK_TOLERANCE_MS } from "../leader/fleet_health.ts";
 import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
@@ -125,7 +126,7 @@ function ofStopped({ node_id, status }: Node, name: string, isMachineUp: boolean
     code: "broker_down",
     problem,
     advice: "read its log and start it; if it is permanently gone, remove it",
-    command: `felix cluster remove ${machineOf(node_id)}`,
+    command: offeredCommand(["cluster", "remove", machineOf(node_id)]),
   };
 }
 
@@ -143,7 +144,7 @@ function ofLastResort({ node_id }: Node, name: string): Observation {
     code: "broker_last_resort",
     problem: `${name} has restarted since its drain, and gets only what no other broker can take`,
     advice: "to use it fully again",
-    command: `felix node activate ${machineOf(node_id)}`,
+    command: offeredCommand(["node", "activate", machineOf(node_id)]),
   };
 }
 
@@ -173,7 +174,7 @@ function* ofRunning(
       code: "broker_draining",
       problem: `${name} is draining`,
       advice: "remove it when its shards have moved, or keep it in use",
-      command: `felix node activate ${node_id}`,
+      command: offeredCommand(["node", "activate", node_id]),
     };
   }
   if (health.disk !== undefined) yield* ofDisk(name, health.disk);

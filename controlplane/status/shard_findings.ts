@@ -3,6 +3,7 @@
 // with the number of shards.
 
 import { machineOf } from "@felix/service";
+import { offeredCommand } from "@felix/wire/internal";
 import type { PlacementInput } from "../placement/input.ts";
 import type { ReplicationItem } from "../placement/listings.ts";
 import { isMoving } from "../placement/pass.ts";
@@ -114,7 +115,7 @@ function* singleReplicaFindings(shards: readonly ReplicationItem[]): Generator<O
       ...feature === undefined ? { advice: RAISE, command: "felix placement replication" } : {
         advice: "give every broker an internal certificate and a data directory, then enable " +
           "replication",
-        command: `felix feature finalize ${feature}`,
+        command: offeredCommand(["feature", "finalize", feature]),
       },
     };
   }

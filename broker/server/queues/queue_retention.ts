@@ -4,14 +4,15 @@
 import { RETENTION_ORIGIN_FEATURE } from "@felix/service/internal";
 import { JOB_LIMITS } from "@felix/wire";
 import type { QueueCreateMessage } from "@felix/wire";
+import { offeredCommand } from "@felix/wire/internal";
 import { objectPath } from "../../auth/object_path.ts";
 import { defaultJobRetentionMs, type StreamPolicy } from "../../catalog/served_shards.ts";
 import { GroupRefused, type QueueSettings } from "../../core/mod.ts";
 import type { JournalCall } from "../request_types.ts";
 
 const RETENTIONS = [
-  { name: "retention_ms", option: "retentionMs", flag: "--retention-ms" },
-  { name: "dead_retention_ms", option: "deadRetentionMs", flag: "--dead-retention-ms" },
+  { name: "retention_ms", option: "retentionMs", flag: "retention-ms" },
+  { name: "dead_retention_ms", option: "deadRetentionMs", flag: "dead-retention-ms" },
 ] as const;
 
 /** The retentions that a request names; 0 is no limit. */
@@ -116,10 +117,10 @@ function differs(
   { name, option, flag }: typeof RETENTIONS[number],
   foundMs: number,
 ): GroupRefused {
-  const { namespace, stream, group } = request;
+  const { tenant_id: tenant, namespace, stream, group } = request;
+  const flags = { tenant, namespace, group, [flag]: request[name] };
   const message = `queue ${namespace}/${stream} was created with ${option}: ${foundMs || null}, ` +
     `but create asks for ${request[name] || null}. To change it, call configure, or run ` +
-    `\`felix queue update ${stream} --namespace ${namespace} --group ${group} ` +
-    `${flag} ${request[name]}\``;
+    `\`${offeredCommand(["queue", "update", stream, flags])}\``;
   return new GroupRefused("invalid_request", "fatal", message, "settings_differ");
 }

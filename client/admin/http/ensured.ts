@@ -1,6 +1,7 @@
 // Create-or-get for streams and caches. The settings that are fixed at creation must match the
 // request. The others must match only while they are known to be those of the creation.
 
+import { offeredCommand } from "@felix/wire/internal";
 import { AdminError } from "./admin_error.ts";
 
 interface Replicated {
@@ -22,7 +23,11 @@ interface Compared<Name> {
  */
 export async function ensured<
   Spec extends Replicated,
-  Info extends Replicated & { readonly asCreated?: boolean },
+  Info extends Replicated & {
+    readonly tenant: string;
+    readonly namespace: string;
+    readonly asCreated?: boolean;
+  },
 >(
   spec: Spec,
   { kind, fixed, changeable }: Compared<keyof Spec & keyof Info & string>,
@@ -43,9 +48,11 @@ export async function ensured<
     others.push(...differ("replicationFactor"));
   }
   if (lasting.length + others.length === 0) return info;
+  const { tenant, namespace } = info;
+  const update = offeredCommand([kind, "update", spec.name, { tenant, namespace }]);
   const remedy = lasting.length > 0
     ? "Name the settings that it has, or use a new name"
-    : `To change them, call update, or run \`felix ${kind} update ${spec.name}\``;
+    : `To change them, call update, or run \`${update}\``;
   const message = `${spec.name} exists with different settings: ` +
     `${[...lasting, ...others].join(", ")}. ${remedy}`;
   throw new AdminError(409, "conflict", { message, operation: "ensure", resource: spec.name });

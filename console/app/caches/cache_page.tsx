@@ -113,7 +113,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
               name,
               key || "KEY",
               value,
-              ...flag("ttl-ms", ttl && `${Number(ttl) * 1000}`),
+              flag("ttl-ms", ttl && `${Number(ttl) * 1000}`),
             )}
           run={async ({ key, value, ttl }) => {
             await (await cache()).put(key, value, ttl ? { ttlMs: Number(ttl) * 1000 } : {});
@@ -127,7 +127,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
           title={`Limit the size of ${name}`}
           fields={{ maxBytes: { ...MAX_BYTES, initial: stats.data?.maxBytes ?? "" } }}
           command={({ maxBytes }) =>
-            command("cache", "update", name, ...flag("max-bytes", maxBytes || "0"))}
+            command("cache", "update", name, flag("max-bytes", maxBytes || "0"))}
           run={async ({ maxBytes }) => {
             await admin.caches.update(name, { maxBytes: Number(maxBytes) || null });
             return `Changed the size limit of ${name}`;

@@ -26,7 +26,7 @@ function CacheList(): JSX.Element {
       title={`Delete ${name}?`}
       tone="danger"
       effect="Its keys and counters are deleted permanently."
-      command={() => command("cache", "delete", name, "--yes")}
+      command={() => command("cache", "delete", name, { yes: true })}
       run={() => admin.caches.delete(name).then(() => `Deleted ${name}`)}
       onDone={caches.reload}
     />
@@ -54,8 +54,8 @@ function CacheList(): JSX.Element {
               "cache",
               "create",
               name || "NAME",
-              ...flag("shards", shards),
-              ...flag("max-bytes", maxBytes),
+              flag("shards", shards),
+              flag("max-bytes", maxBytes),
             )}
           run={async ({ name, shards, maxBytes }) => {
             const limit = Number(maxBytes) > 0 && { maxBytes: Number(maxBytes) };

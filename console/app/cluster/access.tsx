@@ -2,10 +2,10 @@
 
 import type { Grouping, Policy } from "@felix/client/admin";
 import type { JSX } from "preact";
+import { offeredCommand } from "@felix/client/internal";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
-import { commandLine } from "../ui/format.ts";
 import { Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -28,7 +28,7 @@ function Policies(): JSX.Element {
   const { admin: { rbac }, tenant, namespace } = useScope();
   const all = useQuery(() => Array.fromAsync(rbac.policies()), [], CATALOG_REFRESH_MS);
   const command = (verb: string, { subject, action, object }: Policy) =>
-    commandLine(["rbac", "policy", verb, subject, action, object]);
+    offeredCommand(["rbac", "policy", verb, subject, action, object, { tenant }]);
   const add = all.data && (
     <Action
       label="Add policy"
@@ -80,10 +80,10 @@ function Policies(): JSX.Element {
 }
 
 function Roles(): JSX.Element {
-  const { admin: { rbac } } = useScope();
+  const { admin: { rbac }, tenant } = useScope();
   const all = useQuery(() => Array.fromAsync(rbac.groupings()), [], CATALOG_REFRESH_MS);
   const command = (verb: string, { user, role }: Grouping) =>
-    commandLine(["rbac", "grouping", verb, user, role]);
+    offeredCommand(["rbac", "grouping", verb, user, role, { tenant }]);
   const add = all.data && (
     <Action
       label="Assign role"

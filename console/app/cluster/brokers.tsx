@@ -1,10 +1,11 @@
 // The brokers of the cluster, and draining them.
 
 import type { JSX } from "preact";
+import { offeredCommand } from "@felix/client/internal";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { diagnose } from "../ui/diagnosis.ts";
-import { commandLine, duration, size } from "../ui/format.ts";
+import { duration, size } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -105,7 +106,7 @@ function BrokerAction(
           tone="danger"
           effect={"Its shards move to other brokers. It serves them until they have moved." +
             (info.workers.length > 0 ? " The other workers of this machine are drained too." : "")}
-          command={() => commandLine(["node", "drain", nodeId])}
+          command={() => offeredCommand(["node", "drain", nodeId])}
           run={() => admin.nodes.drain(nodeId).then(() => `Draining ${nodeId}`)}
           onDone={onDone}
         />
@@ -116,7 +117,7 @@ function BrokerAction(
           needs={[["node.manage", nodeId]]}
           title={`Activate ${nodeId}?`}
           effect="The drain ends, and the broker is given shards again."
-          command={() => commandLine(["node", "activate", nodeId])}
+          command={() => offeredCommand(["node", "activate", nodeId])}
           run={() => admin.nodes.activate(nodeId).then(() => `Activated ${nodeId}`)}
           onDone={onDone}
         />

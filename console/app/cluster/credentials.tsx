@@ -7,7 +7,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
-import { commandLine, time } from "../ui/format.ts";
+import { time } from "../ui/format.ts";
 import { Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded, Prose } from "../ui/states.tsx";
@@ -43,7 +43,7 @@ export function Credentials(): JSX.Element {
           "credential",
           "create",
           name,
-          ...linesOf(permissions).flatMap((each) => ["--allow", each]),
+          ...linesOf(permissions).map((allow) => ({ allow })),
         )}
       run={async ({ name, permissions }) => {
         show(await admin.credentials.create({ name, permissions: linesOf(permissions) }));
@@ -60,8 +60,7 @@ export function Credentials(): JSX.Element {
         title={`Rotate the secret of ${name}?`}
         effect={`The old secret stops working after the grace period. ${TOKENS_LAST}`}
         fields={{ grace: { label: "Grace period in seconds", kind: "whole", initial: 3600 } }}
-        command={({ grace }) =>
-          commandLine(["credential", "rotate", name, "--grace-seconds", grace])}
+        command={({ grace }) => command("credential", "rotate", name, { "grace-seconds": grace })}
         run={async ({ grace }) => {
           show(await admin.credentials.rotate(name, { graceSeconds: Number(grace) }));
           return `Rotated ${name}`;
@@ -74,7 +73,7 @@ export function Credentials(): JSX.Element {
         title={`Revoke ${name}?`}
         tone="danger"
         effect={`Its secret stops working. ${TOKENS_LAST}`}
-        command={() => commandLine(["credential", "delete", name, "--yes"])}
+        command={() => command("credential", "delete", name, { yes: true })}
         run={async () => {
           await admin.credentials.delete(name);
           hide(name);

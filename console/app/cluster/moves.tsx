@@ -2,9 +2,10 @@
 
 import type { Move, ShardKey } from "@felix/client/admin";
 import type { JSX } from "preact";
+import { offeredCommand } from "@felix/client/internal";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
-import { commandLine, count, duration } from "../ui/format.ts";
+import { count, duration } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -67,7 +68,7 @@ function StartMove({ onDone }: { onDone: () => void }): JSX.Element {
         to: { label: "To broker", hint: "For example node-2" },
       }}
       command={({ kind, name, shard, to }) =>
-        command("shard", "move", `${name}/${shard}`, to, ...kindFlag(kind))}
+        command("shard", "move", `${name}/${shard}`, to, { cache: kind === "cache" })}
       run={async ({ kind, name, shard, to }) => {
         await admin.shards.move({ kind: kind as ShardKey["kind"], name, shard: Number(shard) }, to);
         return `Moving ${name}/${shard} to ${to}`;
@@ -78,9 +79,9 @@ function StartMove({ onDone }: { onDone: () => void }): JSX.Element {
 }
 
 function CancelMove({ move, onDone }: { move: Move; onDone: () => void }): JSX.Element {
-  const { admin, tenant: own } = useScope();
+  const { admin } = useScope();
   const { kind, tenant, namespace, name, shard, leader } = move;
-  const place = ["-n", namespace, ...tenant === own ? [] : ["--tenant", tenant]];
+  const place = { tenant, namespace };
   return (
     <Action
       label="Cancel move"
@@ -89,7 +90,7 @@ function CancelMove({ move, onDone }: { move: Move; onDone: () => void }): JSX.E
       tone="danger"
       effect={`The shard stays on ${leader}. Placement may start another move later.`}
       command={() =>
-        commandLine(["shard", "cancel", `${name}/${shard}`, ...kindFlag(kind), ...place])}
+        offeredCommand(["shard", "cancel", `${name}/${shard}`, { cache: kind === "cache" }, place])}
       run={async () => {
         await admin.shards.cancelMove({ kind, tenant, namespace, name, shard });
         return `Cancelled the move of ${name}/${shard}`;
@@ -97,8 +98,4 @@ function CancelMove({ move, onDone }: { move: Move; onDone: () => void }): JSX.E
       onDone={onDone}
     />
   );
-}
-
-function kindFlag(kind: string): string[] {
-  return kind === "cache" ? ["--cache"] : [];
 }

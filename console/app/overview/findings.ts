@@ -1,8 +1,9 @@
 // Derives the problems that need an operator's attention, most urgent first. Pure.
 
 import type { Finding as ClusterFinding, NodeInfo, ShardCopies } from "@felix/client/admin";
+import { offeredCommand } from "@felix/client/internal";
 import { href } from "../route.ts";
-import { commandLine, plural } from "../ui/format.ts";
+import { plural } from "../ui/format.ts";
 import type { Activity } from "./activity.ts";
 import { brokerFindings } from "./broker_findings.ts";
 import type { Finding } from "./finding.ts";
@@ -60,7 +61,7 @@ export function findingsOf(evidence: Evidence): Finding[] {
       text: node.nodeId,
       href: brokers,
       remedy: "It sends no heartbeats. Read its log and start it again.",
-      command: commandLine(["node", "show", node.nodeId]),
+      command: offeredCommand(["node", "show", node.nodeId]),
     })),
     failures.size > 0 && {
       kind: "Unreadable",

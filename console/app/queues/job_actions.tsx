@@ -45,10 +45,10 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
       command={({ data, encoding, name, id, key, delay, expiry, priority, attempts }) =>
         queue.command(
           ...["job", "create", data] as const,
-          ...encoding === "JSON" ? [] : ["--raw"],
+          { raw: encoding !== "JSON" },
           ...Object.entries({ "job-name": name, id, key, "delay-ms": delay, priority, attempts })
-            .flatMap(([option, value]) => flag(option, value)),
-          ...flag("expires-in-ms", expiry),
+            .map(([option, value]) => flag(option, value)),
+          flag("expires-in-ms", expiry),
         )}
       run={async ({ data, encoding, name, id, key, delay, expiry, priority, attempts }) => {
         const job = await (await queue.handle()).add(bytesOf(data, encoding), {
@@ -90,7 +90,7 @@ export function SendValue(
           refOf(job),
           name,
           data,
-          ...encoding === "JSON" ? [] : ["--raw"],
+          { raw: encoding !== "JSON" },
         )}
       run={async ({ name, data, encoding }) => {
         const outcome = await (await queue.handle()).job(refOf(job)).send(
@@ -122,7 +122,7 @@ export function Rerun(
       effect={`These run again, even if they have succeeded: ${
         names.join(", ")
       }. Nothing is undone.`}
-      command={() => queue.command("job", "retry", ref, ...names.flatMap((n) => flag("rerun", n)))}
+      command={() => queue.command("job", "retry", ref, ...names.map((n) => flag("rerun", n)))}
       run={async () => await (await queue.handle()).job(ref).retry({ rerun: names })
         ? `Retried ${id}`
         : `Nothing was changed: ${id} is no longer dead`}
@@ -177,7 +177,7 @@ export function JobActions(
           title={`Cancel ${id} while it runs?`}
           tone="danger"
           effect="Its handler's signal fires, and its children are cancelled. Nothing is undone."
-          command={() => queue.command("job", "cancel", ref, "--force")}
+          command={() => queue.command("job", "cancel", ref, { force: true })}
           run={() => change("cancel", "Cancelled", { force: true })}
           onDone={onDone}
         />
@@ -216,7 +216,7 @@ export function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => voi
         needs={queue.needs.manage}
         title="Retry all dead jobs?"
         effect="Each gets all its attempts again."
-        command={() => queue.command("job", "retry", "--all")}
+        command={() => queue.command("job", "retry", { all: true })}
         run={async () => `Retried ${plural(await (await queue.handle()).retryDead(), "job")}`}
         onDone={onDone}
       />
@@ -234,7 +234,7 @@ export function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => voi
             queue.name,
             queue.group,
             "SHARD:OFFSET",
-            "--yes",
+            { yes: true },
           )}
         run={discardAll}
         onDone={onDone}

@@ -3,6 +3,7 @@
 
 import type { GroupHandle, JobInfo, QueueHandle } from "@felix/client";
 import type { QueueLink } from "@felix/client/internal";
+import type { OfferedWord } from "@felix/client/internal";
 import { href } from "../route.ts";
 import type { Scope } from "../scope.ts";
 import type { Need } from "../session/permissions.ts";
@@ -39,7 +40,7 @@ export interface Queue {
   /** Builds the URL fragment of one of the queue's views. */
   readonly link: (...parts: readonly string[]) => string;
   /** Builds the command line `felix TOPIC VERB QUEUE ...rest` for this queue. */
-  readonly command: (topic: string, verb: string, ...rest: readonly string[]) => string;
+  readonly command: (topic: string, verb: string, ...rest: readonly OfferedWord[]) => string;
 }
 
 /**
@@ -65,7 +66,7 @@ export function queueIn(
     },
     link: (...parts) => href(namespace, "queues", name, group, ...parts),
     command: (topic, verb, ...rest) =>
-      scope.command(topic, verb, name, ...rest, ...group === "workers" ? [] : ["--group", group]),
+      scope.command(topic, verb, name, ...rest, { group: group !== "workers" && group }),
   };
 }
 

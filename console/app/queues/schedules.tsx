@@ -68,7 +68,7 @@ export function Schedules(
       />
     </>
   );
-  const example = queue.command("schedule", "create", "NAME", "{}", "--cron", "0 3 * * *");
+  const example = queue.command("schedule", "create", "NAME", "{}", { cron: "0 3 * * *" });
   return (
     <Card title="Schedules">
       <Loaded query={schedules}>

@@ -142,7 +142,7 @@ function Edit(
         queue.command(
           "queue",
           "update",
-          ...changes(values).flatMap(([name, text]) => flag(flagOf(name), text || "0")),
+          ...changes(values).map(([name, text]) => flag(flagOf(name), text || "0")),
         )}
       run={async (values) => {
         const changed = changes(values).map(([name, text]) => [name, valueOf(name, text)]);

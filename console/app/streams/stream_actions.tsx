@@ -30,9 +30,9 @@ export function CreateStream(
       }}
       command={({ name, shards, replicas, consistency }) =>
         command(
-          ...[kind, "create", name || "NAME", ...flag("shards", shards)],
-          ...flag("replication-factor", replicas),
-          ...flag("consistency", consistency.replace("default", "")),
+          ...[kind, "create", name || "NAME", flag("shards", shards)],
+          flag("replication-factor", replicas),
+          flag("consistency", consistency.replace("default", "")),
         )}
       run={async ({ name, shards, replicas, consistency }) => {
         await admin.streams.create({
@@ -80,10 +80,10 @@ export function EditStream(
       command={({ age, size, replicas, consistency }) =>
         command(
           ...["stream", "update", name],
-          ...flag("max-age-seconds", age || (retention.maxAgeSeconds ? "0" : "")),
-          ...flag("max-size-bytes", size || (retention.maxSizeBytes ? "0" : "")),
-          ...flag("replication-factor", replicas),
-          ...flag("consistency", consistency.replace("default", "")),
+          flag("max-age-seconds", age || (retention.maxAgeSeconds ? "0" : "")),
+          flag("max-size-bytes", size || (retention.maxSizeBytes ? "0" : "")),
+          flag("replication-factor", replicas),
+          flag("consistency", consistency.replace("default", "")),
         )}
       run={async ({ age, size, replicas, consistency }) => {
         await admin.streams.update(name, {
@@ -107,7 +107,7 @@ export function DeleteStream({ name, onDone }: { name: string; onDone: () => voi
       title={`Delete ${name}?`}
       tone="danger"
       effect="Its records, consumer groups and jobs are deleted permanently."
-      command={() => command("stream", "delete", name, "--yes")}
+      command={() => command("stream", "delete", name, { yes: true })}
       run={() => admin.streams.delete(name).then(() => `Deleted ${name}`)}
       onDone={onDone}
     />
@@ -131,7 +131,7 @@ export function Publish({ name, onDone }: { name: string; onDone: () => void }):
           hint: "Records with one key go to one shard.",
         },
       }}
-      command={({ payload, key }) => command("pub", name, payload, ...flag("key", key))}
+      command={({ payload, key }) => command("pub", name, payload, flag("key", key))}
       run={async ({ payload, key }) => {
         const { shard, offset } = await (await data()).stream(name).publish(
           payload,

@@ -2,6 +2,7 @@
 // command. On an error, the dialog stays open with the user's input.
 
 import { InvalidArgumentError } from "@felix/client/errors";
+import type { OfferedWord } from "@felix/client/internal";
 import type { JSX } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
@@ -37,8 +38,8 @@ export interface ActionProps<Name extends string> {
 }
 
 /** A flag and its value, or nothing if the field is empty. */
-export function flag(name: string, value: string): string[] {
-  return value === "" ? [] : [`--${name}`, value];
+export function flag(name: string, value: string): OfferedWord {
+  return { [name]: value !== "" && value };
 }
 
 /** Rejects the user's input in a dialog. @throws {InvalidArgumentError} always */

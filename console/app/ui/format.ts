@@ -1,4 +1,4 @@
-// Numbers, times, bytes and commands as text.
+// Numbers, times and bytes as text.
 
 const DURATIONS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const;
 const SIZES = [["TiB", 2 ** 40], ["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]] as const;
@@ -43,13 +43,6 @@ export function time(date: Date | null | undefined): string {
 /** Whether `text` contains `filter`, ignoring case. */
 export function includes(text: string, filter: string): boolean {
   return filter === "" || text.toLowerCase().includes(filter.trim().toLowerCase());
-}
-
-/** A command that is safe to paste into a POSIX shell. */
-export function commandLine(words: readonly string[]): string {
-  const quoted = (word: string) =>
-    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-  return ["felix", ...words.map(quoted)].join(" ");
 }
 
 /** Formats a payload. Invalid UTF-8 falls back to hex, and invalid JSON to plain text. */

@@ -1,7 +1,7 @@
 // Payloads are shown without loss, and commands are safe to paste.
 
 import { assertEquals } from "@std/assert";
-import { commandLine, payloadText, percentOf } from "./format.ts";
+import { payloadText, percentOf } from "./format.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
@@ -22,10 +22,6 @@ Deno.test("a preview of JSON is indented, and one of other text is unchanged", (
 Deno.test("invalid UTF-8 is shown as hex, unless truncation split a character", () => {
   const cut = bytes("aé").subarray(0, 2);
   assertEquals([payloadText(cut, "text"), payloadText(cut, "text", true)], ["61 c3", "a"]);
-});
-
-Deno.test("a displayed command line quotes characters that a shell would interpret", () => {
-  assertEquals(commandLine(["pub", "a.b", "it's $(x)", ""]), `felix pub a.b 'it'\\''s $(x)' ''`);
 });
 
 Deno.test("progress is a fraction up to 1, and a percentage up to 100", () => {

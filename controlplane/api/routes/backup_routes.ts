@@ -4,6 +4,7 @@
 import { isHiddenNamespace, KAFKA_GROUPS } from "@felix/service";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { offeredCommand } from "@felix/wire/internal";
 import { createSigningKey } from "../../auth/signing_keys.ts";
 import { ShardKeyBody } from "../../model/feed_schemas.ts";
 import { randomIncarnation } from "../../model/incarnation.ts";
@@ -196,7 +197,8 @@ async function enableFeatures(
     if (store.state.features.has(feature)) continue;
     if (isNew) await store.write({ op: "finalize_fleet_feature", feature });
     else if (needed.includes(feature) || !OPTIONAL_FEATURES.includes(feature)) {
-      const message = `the backup needs ${feature}: run felix feature finalize ${feature}`;
+      const message = `the backup needs ${feature}: run ` +
+        offeredCommand(["feature", "finalize", feature]);
       throw new ApiError(409, "not_finalized", message);
     }
   }

@@ -5,6 +5,7 @@ import { CREATE_ACTIONS_FEATURE, namesSubjects } from "@felix/service/internal";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { randomBytes } from "node:crypto";
+import { offeredCommand } from "@felix/wire/internal";
 import type { Caller } from "../../auth/caller.ts";
 import {
   coversCredential,
@@ -158,7 +159,8 @@ function brokerWarnings({ state }: MetadataStore, { permissions }: Credential): 
     )
     .map(({ node_id }) =>
       `broker ${node_id} drops out of the cluster unless it gets a new ` +
-      `credential: felix cluster add --replace, or felix credential create --node ${node_id}`
+      "credential: felix cluster add --replace, or " +
+      offeredCommand(["credential", "create", { node: node_id }])
     );
 }
 
@@ -223,7 +225,7 @@ export async function checkCreateActions(
   await store.barrier();
   if (mayUseLevel8(store.state)) return;
   const message = "stream.create and cache.create are not enabled for credentials: " +
-    `run felix feature finalize ${CREATE_ACTIONS_FEATURE}`;
+    `run ${offeredCommand(["feature", "finalize", CREATE_ACTIONS_FEATURE])}`;
   throw new ApiError(409, "not_finalized", message);
 }
 

@@ -4,6 +4,7 @@
 import { machineOf } from "@felix/service";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { offeredCommand } from "@felix/wire/internal";
 import type { HeardNode } from "../../leader/fleet_view.ts";
 import type { Node } from "../../model/records.ts";
 import { CommandRefused } from "../../state/command_refused.ts";
@@ -110,7 +111,8 @@ async function forgetDrain({ store }: ApiContext, id: string): Promise<void> {
   if (!isServing(found(store.state.nodes.get(id), `node ${id}`))) return;
   const machine = machineOf(id);
   if (machine !== id && isDrained(store.state, machine)) {
-    throw new ApiError(409, "conflict", `its machine is drained: felix node activate ${machine}`);
+    const command = offeredCommand(["node", "activate", machine]);
+    throw new ApiError(409, "conflict", `its machine is drained: ${command}`);
   }
   for (const { node_id } of [...store.state.nodes.values()]) {
     const isMeant = node_id === id || machineOf(node_id) === id;

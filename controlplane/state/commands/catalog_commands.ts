@@ -1,6 +1,7 @@
 // Commands for tenants, namespaces, streams and caches (spec/controlplane.md §3, §4). Deletes
 // cascade in name order.
 
+import { offeredCommand } from "@felix/wire/internal";
 import { canonical } from "../canonical.ts";
 import type { Cache, Stream } from "../../model/records.ts";
 import type { CatalogCommand, Moment, NewStream, ResourceKey } from "../command.ts";
@@ -209,7 +210,7 @@ function withRouting(state: Metadata, stream: NewStream, held: Stream | undefine
   if (asked === "jump_hash" && !canJump) {
     throw new CommandRefused(
       "not_finalized",
-      `jump hash routing is not enabled: run felix feature finalize ${JUMP_HASH}`,
+      `jump hash routing is not enabled: run ${offeredCommand(["feature", "finalize", JUMP_HASH])}`,
     );
   }
   const own = held === undefined ? (canJump ? "jump_hash" : "modulo") : held.routing ?? "modulo";
