@@ -3,6 +3,7 @@
  * @module
  */
 
+export { excessIn, MAX_ITEMS, MAX_STRING_LENGTH, type SizeSchema } from "./body_limits.ts";
 export { checkJson, JsonError, JsonScanner } from "./json_scanner.ts";
 export { CREDENTIAL_DELETED, isReplaced, SECRET_REPLACED, secretClaim } from "./auth/rotation.ts";
 export type { Rotation } from "./auth/rotation.ts";

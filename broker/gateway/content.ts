@@ -8,11 +8,15 @@ import { z } from "zod";
 import { invalid, Problem } from "./problem.ts";
 import { JsonText } from "./reply.ts";
 
+/** States the size of a record, which the broker enforces, in place of the default of a string. */
+export const AS_TEXT = { maxLength: 8 * 1024 * 1024 };
+const AS_BASE64 = { maxLength: 4 * Math.ceil(AS_TEXT.maxLength / 3) };
+
 /** The JSON fields that can hold a payload. */
 export const CONTENT = {
   data: z.unknown().optional().describe("The payload as a JSON value."),
-  text: z.string().optional().describe("The payload as text."),
-  base64: z.base64().optional().describe("The payload as bytes."),
+  text: z.string().meta(AS_TEXT).optional().describe("The payload as text."),
+  base64: z.base64().meta(AS_BASE64).optional().describe("The payload as bytes."),
 };
 
 /** Describes an object with a payload. Code generators cannot use a `oneOf` that enforces this. */
@@ -25,10 +29,12 @@ export const ENCODING = z.enum(["auto", "text", "base64"]).meta({ title: "Encodi
   .describe("`auto`: `data` if the payload is JSON, else `text` if it is UTF-8, else `base64`.");
 
 /** The headers of a record or job. */
-export const HEADERS = z.record(z.string(), z.string());
+export const HEADERS = z.record(z.string(), z.string().meta(AS_TEXT));
 
 /** Headers with values in base64. */
-export const BINARY_HEADERS = z.record(z.string(), z.base64()).describe("Headers as bytes.");
+export const BINARY_HEADERS = z.record(z.string(), z.base64().meta(AS_BASE64)).describe(
+  "Headers as bytes.",
+);
 
 /** The JSON fields of a response that hold a key and headers. */
 export const FIELDS = {

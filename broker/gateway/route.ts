@@ -1,6 +1,7 @@
 // Route definitions, which drive both request validation and the OpenAPI document.
 
 import type { FelixClient, NamespaceView } from "@felix/client";
+import { excessIn, type SizeSchema } from "@felix/service/internal";
 import { z } from "zod";
 import { parseBody } from "./content.ts";
 import type { Exchange } from "./exchange.ts";
@@ -137,7 +138,22 @@ export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
   // If the schema allows one item or an array, validate against the matching branch only, because a
   // union's error says only that no branch matched.
   const { one, many } = formsOf(schema);
-  return checked(Array.isArray(body) ? many : one, body, "body");
+  const form = Array.isArray(body) ? many : one;
+  const excess = excessIn(sizesOf(form), body);
+  if (excess !== null) throw invalid(`body${excess}`);
+  if (form === one || (body as unknown[]).length === 0) return checked(form, body, "body");
+  // Validation stops at the first faulty item.
+  return (body as unknown[]).map((item, at) => checked(one, item, `body.${at}`));
+}
+
+const SIZES = new WeakMap<z.ZodType, SizeSchema>();
+
+/** The JSON Schema that states the limits of a body. */
+export function sizesOf(schema: z.ZodType): SizeSchema {
+  return SIZES.getOrInsertComputed(
+    schema,
+    () => z.toJSONSchema(schema, { io: "input", unrepresentable: "any" }) as SizeSchema,
+  );
 }
 
 /** The branches of a union of one item and an array of them; any other schema is both. */

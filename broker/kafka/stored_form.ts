@@ -3,6 +3,7 @@
 // cannot express goes into a first header, `felix.kafka`: flags, timestamp, null header values.
 
 import { ErrorCode, KafkaError, NO_HEADERS } from "@felix/kafka";
+import { MAX_HEADERS } from "@felix/wire/internal";
 import type { BatchWriter, KafkaHeader, KafkaRecord } from "@felix/kafka";
 import { KAFKA_STAMP } from "@felix/wire/internal";
 import { isUtf8 } from "node:buffer";
@@ -23,7 +24,7 @@ const TWO_TO_32 = 2 ** 32;
 
 /**
  * The batch that stores `records`. With `isAppendTime` they are fetched with `LogAppendTime`.
- * @throws {KafkaError} `INVALID_RECORD` for a header's name
+ * @throws {KafkaError} `INVALID_RECORD` for a header's name, or too many headers
  */
 export function toRecordBatch(records: readonly KafkaRecord[], isAppendTime = false): RecordBatch {
   const flags = isAppendTime ? APPEND_TIME : 0;
@@ -59,6 +60,11 @@ export function addedBytes(records: readonly KafkaRecord[]): number {
 }
 
 function headerBytes(headers: readonly KafkaHeader[]): number {
+  // The stored record has one more header, `felix.kafka`.
+  if (headers.length >= MAX_HEADERS) {
+    const rule = `a record has at most ${MAX_HEADERS - 1} headers`;
+    throw new KafkaError(ErrorCode.INVALID_RECORD, rule);
+  }
   let bytes = bitmapBytes(headers);
   for (const { name, value } of headers) {
     if (name.length === 0 || name.length > 0xFFFF || isReserved(name, 0, name.length)) {

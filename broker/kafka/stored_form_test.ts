@@ -48,6 +48,15 @@ Deno.test("a Felix record is fetched with its append time and without reserved h
   ]);
 });
 
+Deno.test("a record with too many headers is refused", () => {
+  const batchOf = (count: number) => {
+    const headers = Array(count).fill({ name: utf8("a"), value: null });
+    return toRecordBatch([{ timestampMs: 0, key: null, value: null, headers }]);
+  };
+  batchOf(1023);
+  assertThrows(() => batchOf(1024), KafkaError, "at most 1023 headers");
+});
+
 Deno.test("a header name that cannot be stored, or that is reserved, is refused", () => {
   const names = [utf8(""), utf8("felix.deno.job"), Uint8Array.of(0xFF), new Uint8Array(65_536)];
   for (const name of names) {

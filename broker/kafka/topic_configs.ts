@@ -22,7 +22,7 @@ const whole = (min: bigint, max: bigint): Parser => (value) =>
 const oneOf = (...values: string[]): Parser => (value) => values.includes(value) ? value : null;
 const flag: Parser = (value) => oneOf("true", "false")(value.toLowerCase());
 const ratio: Parser = (value) => {
-  const number = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(value) ? Number(value) : NaN;
+  const number = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(value) ? Number(value) : NaN;
   if (!(number >= 0 && number <= 1)) return null;
   // As Java prints it.
   const text = number > 0 && number < 0.001 ? number.toExponential().toUpperCase() : `${number}`;

@@ -1,11 +1,13 @@
 // Refusals and their encodings: the text that older clients match on, and a stable code and retry
 // class for clients that support them (spec/wire.md §7).
 
+import { excessOf, MAX_BATCH_RECORDS, MAX_HEADERS } from "@felix/wire/internal";
 import { DEFAULT_RETRY, encodeMessage } from "@felix/wire";
 import type {
   ByteWriter,
   ErrorCode,
   ErrorMessage,
+  Message,
   NotLeaderMessage,
   PublishAckError,
   PublishErrorMessage,
@@ -83,6 +85,14 @@ export const REFUSAL = {
   },
   emptyBatch: { code: "invalid_request", message: "a producer's batch must not be empty" },
   recordTooLarge: { code: "limit_exceeded", message: "a record is larger than 8 MiB" },
+  tooManyHeaders: {
+    code: "limit_exceeded",
+    message: `a record has more than ${MAX_HEADERS} headers`,
+  },
+  batchTooLong: {
+    code: "limit_exceeded",
+    message: `a batch has more than ${MAX_BATCH_RECORDS} records; send smaller batches`,
+  },
   tooManyRecords: {
     code: "limit_exceeded",
     message: "too many records to store the publisher of each; send smaller batches",
@@ -245,4 +255,10 @@ export function publishErrorMessage(
     message: refusal.message,
     ...(readsCodes ? codes(refusal) : {}),
   };
+}
+
+/** The refusal of a request with a text or a list beyond its limit; `null` if it has none. */
+export function excessRefusal(request: Message): Refusal | null {
+  const message = excessOf(request);
+  return message === null ? null : { code: "invalid_request", message };
 }

@@ -89,7 +89,8 @@ function codeOf(error: unknown): string | undefined {
 
 /** Redacts path segments with an `@`: they may be provider URLs that contain a password. */
 function pathOf(request: Context): string {
-  return request.req.path.replace(/[^/]*(?:@|%40)[^/]*/g, "...").slice(0, MAX_TEXT);
+  const segments = request.req.path.split("/").map((each) => /@|%40/.test(each) ? "..." : each);
+  return segments.join("/").slice(0, MAX_TEXT);
 }
 
 /** The client's IP address, from the connection info that the server passes as `env`. */

@@ -29,7 +29,7 @@ import {
 import { createBaseApp } from "./base_app.ts";
 import type { BaseOptions } from "./base_app.ts";
 import { ApiError, missing } from "./errors.ts";
-import { json, routesOf } from "./route.ts";
+import { json, MAX_CLUSTER_ITEMS, routesOf } from "./route.ts";
 import type { Read } from "./route.ts";
 import { TenantId } from "../model/schemas.ts";
 
@@ -62,8 +62,8 @@ const InitializeBody = z.object({
   display_name: Text,
   idp_issuers: z.array(IssuerBody),
   initial_admin_principals: z.array(Text).min(1),
-  policies: z.array(PolicyBody).default([]),
-  groupings: z.array(GroupingBody).default([]),
+  policies: z.array(PolicyBody).max(MAX_CLUSTER_ITEMS).default([]),
+  groupings: z.array(GroupingBody).max(MAX_CLUSTER_ITEMS).default([]),
 });
 
 const Initialized = z.object({

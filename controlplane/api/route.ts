@@ -1,7 +1,7 @@
 // Declares an API route: its guard, schemas and audit event. The guard runs before validation, so
 // an unauthorized caller learns nothing from the response.
 
-import { checkJson, JsonError } from "@felix/service/internal";
+import { checkJson, excessIn, JsonError, type SizeSchema } from "@felix/service/internal";
 import type { Context } from "@hono/hono";
 import { createRoute, z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -130,23 +130,28 @@ export function routesOf<Surroundings extends AuditSource>(
 
 function middlewareOf<Surroundings extends AuditSource>(
   context: Surroundings,
-  { audit, guard, body }: RouteForm<Surroundings, unknown, unknown, unknown, unknown>,
+  { audit, guard, body }: RouteForm<Surroundings, unknown, unknown, z.ZodType, unknown>,
 ) {
+  let sizes: SizeSchema | undefined;
   return [
     ...(audit === undefined ? [] : [audited(context, audit)]),
     async (request: Context<ApiVariables>, next: () => Promise<void>) => {
       request.set("tenant", request.req.param("tenant"));
       await guard?.(request, context);
-      if (body !== undefined) checkBody(await request.req.arrayBuffer());
+      if (body !== undefined) {
+        sizes ??= z.toJSONSchema(body, { io: "input", unrepresentable: "any" }) as SizeSchema;
+        checkBody(new Uint8Array(await request.req.arrayBuffer()), sizes);
+      }
       await next();
     },
   ];
 }
 
 /** Refuses a body that would take long to parse or to validate. @throws {ApiError} */
-function checkBody(body: ArrayBuffer): void {
+function checkBody(body: Uint8Array, sizes: SizeSchema): void {
+  if (body.length === 0) return;
   try {
-    if (body.byteLength > 0) checkJson(new Uint8Array(body));
+    checkJson(body);
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     const message = `the body is not accepted as JSON: ${error.message}`;
@@ -154,6 +159,8 @@ function checkBody(body: ArrayBuffer): void {
       ? new ApiError(413, "payload_too_large", message)
       : new ApiError(400, "validation_error", message);
   }
+  const excess = excessIn(sizes, JSON.parse(new TextDecoder().decode(body)));
+  if (excess !== null) throw new ApiError(400, "validation_error", excess.replace(/^\./, ""));
 }
 
 function describe(
@@ -185,3 +192,6 @@ function describe(
     responses: { ...(refusals ?? REFUSALS), ...(answers ?? { 204: { description: "Done" } }) },
   });
 }
+
+/** The limit of a list that grows with the cluster, and that only brokers or operators send. */
+export const MAX_CLUSTER_ITEMS = 100_000;

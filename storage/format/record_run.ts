@@ -93,7 +93,7 @@ export class RecordRun implements Iterable<NewRecord> {
     const pieces: Uint8Array[] = [];
     let count = 0;
     for (const run of runs) {
-      pieces.push(...run.pieces);
+      for (const piece of run.pieces) pieces.push(piece);
       if (run.times !== null) times.set(run.times, count);
       count += run.length;
     }

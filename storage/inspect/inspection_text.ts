@@ -85,7 +85,9 @@ function table(segments: readonly InspectedSegment[]): string[] {
       segment.state,
     ]),
   ];
-  const widths = columns.map((_, at) => Math.max(...rows.map((row) => row[at]!.length)));
+  const widths = columns.map((_, at) =>
+    rows.reduce((max, row) => Math.max(max, row[at]!.length), 0)
+  );
   return rows.map((row) =>
     `  ${row.map((cell, at) => cell.padStart(widths[at] ?? 0)).join("  ")}`.trimEnd()
   );

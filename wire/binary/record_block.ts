@@ -26,6 +26,9 @@ export const RESERVED_HEADER_PREFIX = "felix.";
 /** Largest single record, with its block (spec/wire.md §1.7). */
 export const MAX_RECORD_BYTES: number = 8 * 1024 * 1024;
 
+/** Maximum headers of a new record. A stored record may have more. */
+export const MAX_HEADERS = 1024;
+
 const RESERVED = new TextEncoder().encode(RESERVED_HEADER_PREFIX);
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -77,7 +80,34 @@ export function decodeRecordBlock(bytes: Uint8Array): RecordBlock {
     const name = utf8.decode(bytes.subarray(nameStart, nameEnd));
     headers.push({ name, value: bytes.subarray(nameEnd + 4, valueEnd) });
   });
-  return bytes[0] === 1 ? { key: bytes.subarray(5, 5 + read32(bytes, 1)), headers } : { headers };
+  const key = recordKeyOf(bytes);
+  return key === undefined ? { headers } : { key, headers };
+}
+
+/** Checks a block without decoding it. @throws {WireError} `malformed` */
+export function checkRecordBlock(bytes: Uint8Array): void {
+  walkBlock(bytes, 0, bytes.length);
+}
+
+/** The key in a well-formed block, as a view. */
+export function recordKeyOf(bytes: Uint8Array): Uint8Array | undefined {
+  return bytes[0] === 1 ? bytes.subarray(5, 5 + read32(bytes, 1)) : undefined;
+}
+
+/** The number of headers in the well-formed block of `bytes` in [start, end). */
+export function headerCountOf(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
+  if (start === end) return 0;
+  return read32(bytes, start + 1 + (bytes[start] === 1 ? 4 + read32(bytes, start + 1) : 0));
+}
+
+/** Whether any of the well-formed `blocks` has more than `MAX_HEADERS`; see `hasReservedHeader`. */
+export function hasTooManyHeaders(blocks: Uint8Array): boolean {
+  for (let at = 0; at < blocks.length;) {
+    const end = at + 4 + read32(blocks, at);
+    if (headerCountOf(blocks, at + 4, end) > MAX_HEADERS) return true;
+    at = end;
+  }
+  return false;
 }
 
 /**

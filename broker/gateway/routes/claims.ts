@@ -3,7 +3,7 @@
 
 import { storedFieldsOf } from "@felix/client/internal";
 import { z } from "zod";
-import { CONTENT, contentOf, ENCODING, FIELDS, fieldsOf, HEADERS } from "../content.ts";
+import { AS_TEXT, CONTENT, contentOf, ENCODING, FIELDS, fieldsOf, HEADERS } from "../content.ts";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
 import { GROUP, queueOf } from "./jobs.ts";
@@ -81,7 +81,9 @@ const report = route({
   query: query(GROUP),
   body: z.strictObject({
     progress: z.unknown().optional().describe("Up to 4,096 characters of JSON."),
-    logs: z.array(z.string()).max(100).optional().describe("Each is cut at 1,000 characters."),
+    logs: z.array(z.string().meta(AS_TEXT)).max(100).optional().describe(
+      "Each is cut at 1,000 characters.",
+    ),
   }).meta({ title: "ProgressReport" }),
   responses: { 204: ["Stored; `getJob` returns them", null] },
   async handle(call) {
@@ -113,7 +115,9 @@ const fail = route({
   summary: "Fail the attempt of a claimed job",
   query: query(GROUP),
   body: z.strictObject({
-    error: z.string().default("failed").describe("Stored with the job, up to 4,096 characters."),
+    error: z.string().meta(AS_TEXT).default("failed").describe(
+      "Stored with the job, up to 4,096 characters.",
+    ),
     retry: z.boolean().default(true).describe("`false`: the job is dead at once."),
     delayMs: WHOLE.optional().describe("Default: the back-off of the job or the queue."),
   }).meta({ title: "JobFailure" }),

@@ -1,7 +1,8 @@
 // Client requests that a broker forwards to the shard's leader, and their responses
 // (spec/replication.md §11).
 
-import { decodeRecordBlock, WireError } from "@felix/wire";
+import { WireError } from "@felix/wire";
+import { checkRecordBlock } from "@felix/wire/internal";
 import type { ByteWriter } from "@felix/wire";
 import { MAX_CREDENTIAL_BYTES, MAX_KEY_BYTES } from "./body_reader.ts";
 import type { BodyReader, ShardRef } from "./body_reader.ts";
@@ -142,7 +143,7 @@ const publish: BodyCodec<ForwardPublish> = {
 function readBlocks(body: BodyReader, count: number): Uint8Array {
   const { at } = body;
   try {
-    for (let left = count; left > 0; left--) decodeRecordBlock(body.blob());
+    for (let left = count; left > 0; left--) checkRecordBlock(body.blob());
   } catch (error) {
     throw error instanceof WireError ? malformed(error.message) : error;
   }

@@ -10,7 +10,7 @@ import type { BrokerContext } from "../context.ts";
 import { encodeRedirect } from "../redirect.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
-import { REFUSAL } from "../refusal.ts";
+import { excessRefusal, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { catalogDocument } from "./catalog_document.ts";
@@ -117,6 +117,8 @@ export class Transfer {
       return isExpected ? await shard.write(payload) : REFUSAL.unknownFlags;
     }
     const request = decodeRequest(payload);
+    const excess = excessRefusal(request);
+    if (excess !== null) return excess;
     if (shard instanceof Download && request.type === "deno.backup_read") {
       return this.#respond(await shard.read(pageBytes));
     }

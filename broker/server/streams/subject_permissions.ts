@@ -1,8 +1,7 @@
 // Checks a token's permissions on the subjects of one stream (spec/auth.md §9.2). They are filters,
 // or keys and prefixes as on a cache, and allow nothing that is not limited by subject.
 
-import { decodeRecordBlock } from "@felix/wire";
-import { filtersProblem } from "@felix/wire/internal";
+import { filtersProblem, recordKeyOf } from "@felix/wire/internal";
 import type { Grants } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import { recordsAt } from "../../core/mod.ts";
@@ -89,7 +88,7 @@ export function deniedSubject(
   if (permissions === true) return null;
   if (!blocks) return "";
   for (const block of recordsAt(blocks, 0, count)) {
-    const subject = block.length === 0 ? "" : utf8.decode(decodeRecordBlock(block).key);
+    const subject = block.length === 0 ? "" : utf8.decode(recordKeyOf(block));
     if (!coversSubject(permissions, subject)) return subject;
   }
   return null;

@@ -39,7 +39,7 @@ function summaryOf(value: unknown): string {
 function framesOf(value: unknown): string {
   const stack = attempt(() => (value as Error).stack);
   if (typeof stack !== "string" || stack === "") return "";
-  const start = stack.search(/^\s+at /m);
+  const start = stack.search(/^[ \t]+at /m);
   return `\n${start < 0 ? stack : stack.slice(start)}`;
 }
 

@@ -22,12 +22,13 @@ import { overCluster } from "../guards.ts";
 import { checkCreateActions } from "./credential_routes.ts";
 import { awaitInitialBrokers } from "./resource_routes.ts";
 import { withDefaults } from "../resource_settings.ts";
-import { json, routesOf } from "../route.ts";
+import { json, MAX_CLUSTER_ITEMS, routesOf } from "../route.ts";
 import type { Read } from "../route.ts";
 
 const Count = z.number().int().min(0);
 const Hash = z.string().regex(/^[0-9a-f]{64}$/);
-const Bridges = z.array(z.object({ source: Text, destination: Text })).readonly();
+const Bridges = z.array(z.object({ source: Text, destination: Text })).max(MAX_CLUSTER_ITEMS)
+  .readonly();
 const Entry = z.discriminatedUnion("type", [
   z.object({ ...TenantBody.shape, type: z.literal("tenant"), bootstrapped: z.boolean() }),
   z.object({ ...NamespaceBody.shape, type: z.literal("namespace") }),
@@ -104,7 +105,7 @@ export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     summary: "Add the tenants, namespaces, permissions and settings of a backup that are missing",
     guard,
     audit: "restore.entries",
-    body: z.object({ entries: z.array(Entry) }),
+    body: z.object({ entries: z.array(Entry).max(MAX_CLUSTER_ITEMS) }),
   }, async ({ body }) => {
     for (const entry of body.entries) {
       if (entry.type === "issuer") await providers.checkIssuer(entry.issuer);

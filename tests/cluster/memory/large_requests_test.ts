@@ -1,0 +1,147 @@
+// Sends each member of each interface at its limit and at a hundred times that, to servers with a
+// small heap. Rule: what is beyond a limit is refused, and another client's calls continue. The
+// seed chooses the request in which a member is sent, and the order.
+
+import { MAX_RECORD_BYTES } from "@felix/wire";
+import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
+import fc from "fast-check";
+import { openApiDocument } from "../../../broker/gateway/openapi.ts";
+import { json, publish, readJson } from "../../conformance/frames.ts";
+import { RawConnection } from "../../conformance/raw_client.ts";
+import { apiOf, callerOf } from "../../http/api.ts";
+import { connectTo } from "../../support/dev_client.ts";
+import { sleep } from "../../support/poll.ts";
+import { print } from "../../support/print.ts";
+import { bodyMembers, type Member, nativeMembers } from "../../support/request_members.ts";
+import { TEST_SEED } from "../../support/seed.ts";
+import { DevBroker } from "../../support/servers.ts";
+import { LocalControlPlane } from "../local_control_plane.ts";
+
+const env = { DENO_V8_FLAGS: "--max-old-space-size=256", FELIX_WEB_PLAINTEXT: "true" };
+/** Whatever its limit, a member must fit into a frame to be looked at. */
+const MAX_SIZE = {
+  text: 15_000_000,
+  json: 15_000_000,
+  bytes: 11_000_000,
+  list: 1_000_000,
+  map: 500_000,
+};
+
+/** Each path once, at its limit and far beyond it. */
+async function* trials(
+  members: Member[],
+): AsyncGenerator<[Member, size: number, isBeyond: boolean]> {
+  const order = fc.shuffledSubarray(members, { minLength: members.length });
+  const [shuffled] = await fc.sample(order, { seed: TEST_SEED, numRuns: 1 });
+  for (const member of new Map(shuffled!.map((each) => [each.kind + each.path, each])).values()) {
+    const max = member.max ?? MAX_RECORD_BYTES;
+    yield [member, max, false];
+    yield [member, Math.min(100 * max, MAX_SIZE[member.kind]), true];
+  }
+}
+
+/** Repeats `call` while `run` lasts. No call may fail, and the longest is printed. */
+async function beside(
+  call: () => Promise<unknown>,
+  run: (note: (text: string) => void) => Promise<void>,
+) {
+  let isRunning = true;
+  let current = "";
+  let longest = { ms: 0, during: "" };
+  const calls = (async () => {
+    while (isRunning) {
+      const [startedMs, during] = [performance.now(), current];
+      await call();
+      const ms = Math.round(performance.now() - startedMs);
+      if (ms > longest.ms) longest = { ms, during: `${during}, ${current}` };
+      await sleep(10);
+    }
+  })();
+  await Promise.all([calls, run((text) => current = text).finally(() => isRunning = false)]);
+  print(`seed ${TEST_SEED}: the longest call took ${longest.ms} ms, beside ${longest.during}`);
+}
+
+async function besideClient(broker: DevBroker, run: Parameters<typeof beside>[1]): Promise<void> {
+  await using other = await connectTo(broker, { transport: "tcp" });
+  await beside(() => other.cache("sessions").get("other"), run);
+  assert(broker.alive);
+}
+
+Deno.test("the largest native requests harm no other client", async () => {
+  await using broker = await DevBroker.start({ durable: true, env });
+  await besideClient(broker, async (note) => {
+    await using connection = await RawConnection.connect(broker);
+    for await (const [{ request, path, build }, size, isBeyond] of trials(nativeMembers())) {
+      const trial = `${request} ${path} of ${size}`;
+      note(trial);
+      const stream = await connection.stream();
+      await stream.offer(json(build(size)));
+      await stream.finish();
+      const frame = await stream.next(trial).catch(() => null);
+      stream.cancel();
+      if (!isBeyond || frame === null) continue;
+      assertLess(frame.payload.length, 10_000, `${trial}: the response repeats it`);
+      const { type } = readJson(frame);
+      assert(["error", "publish_error", "unsupported"].includes(`${type}`), `${trial}: ${type}`);
+    }
+    note("a binary batch of three million records");
+    const stream = await connection.stream();
+    await stream.send(publish({ payloads: Array(3_000_000).fill(""), requestId: 1 }));
+    assert(new TextDecoder().decode((await stream.frame()).payload).includes("send smaller"));
+  });
+});
+
+Deno.test("the largest HTTP requests harm no other client", async () => {
+  await using broker = await DevBroker.start({ durable: true, env });
+  const api = apiOf(broker);
+  await besideClient(broker, async (note) => {
+    const members = bodyMembers(openApiDocument("1"));
+    for await (const [{ request, path, build }, size, isBeyond] of trials(members)) {
+      const trial = `${request} ${path} of ${size}`;
+      note(trial);
+      const line = request.replace("/v1/", "").replace("{cache}", "sessions")
+        .replace(/{(stream|queue)}/, "events").replaceAll(/{\w+}/g, "a");
+      const body = JSON.stringify(build(size));
+      // The server may close the connection before it has received a body that it refuses.
+      if (body.length > 16_000_000) continue;
+      const { status } = await api(line, body);
+      assert(status < 500 && (!isBeyond || status >= 400), `${trial}: ${status}`);
+    }
+  });
+});
+
+Deno.test("the largest requests to a control plane harm no other client", async () => {
+  await using plane = await LocalControlPlane.start(env);
+  const api = callerOf(plane.api, `Bearer ${await plane.token()}`);
+  const members = bodyMembers((await api("GET openapi.json")).json);
+  const other = async () => assertEquals((await api("GET tenants")).status, 200);
+  await beside(other, async (note) => {
+    for await (const [{ request, path, build }, wanted, isBeyond] of trials(members)) {
+      let size = wanted;
+      while (JSON.stringify(build(size)).length > 2_000_000) size >>= 1;
+      const trial = `${request} ${path} of ${size}`;
+      note(trial);
+      const line = request.replace("/v1/", "").replace("{tenant}", "t1").replaceAll(/{\w+}/g, "a");
+      const { status } = await api(line, build(size));
+      assert(status < 500 && (!isBeyond || size < wanted || status >= 400), `${trial}: ${status}`);
+    }
+  });
+});
+
+Deno.test("a record or job has at most 1,024 headers", async () => {
+  await using broker = await DevBroker.start({ durable: true, env });
+  await using client = await connectTo(broker);
+  const headersOf = (length: number) =>
+    Object.fromEntries(Array.from({ length }, (_, at) => [`h${at}`, ""]));
+  const [events, queue] = [client.stream("events"), client.queue("wide")];
+  const { offset } = await events.publish("", { headers: headersOf(1024) });
+  const headers = headersOf(1025);
+  for (
+    const write of [
+      () => events.publish("", { headers }),
+      () => events.publish("", { headers, id: 1 }),
+      () => events.publish("", { headers, expectedOffset: offset! + 1n }),
+      () => queue.add(0, { headers }),
+    ]
+  ) await assertRejects(write, Error, "more than 1024 headers");
+});
