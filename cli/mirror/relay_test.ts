@@ -382,37 +382,13 @@ test("rule 9: only a promotion starts a group, and it ends the relay", async (wo
   assertEquals([await running, (await world.status()).status], ["ok", "promoted"]);
 });
 
-test("a cut-over fails for a promoted mirror, even if that has all records", async (world) => {
-  const cutOver = { isOnce: true, isCutOver: true };
-  world.from.publish("a");
-  assertEquals([await world.run(cutOver), world.to.texts], ["ok", ["a"]]);
+test("`isOnce` fails for a promoted mirror, even if that has all records", async (world) => {
+  assertEquals([await world.copy("a"), world.to.texts], ["ok", ["a"]]);
   await promote(world.target, "orders");
-  assertEquals(await world.run(cutOver), "mirror_promoted");
-});
-
-test("`isOnce` fails if a promoted mirror lacks records of the source", async (world) => {
-  await world.copy("a");
-  await promote(world.target, "orders");
-  world.from.failOver();
-  world.to.failOver();
-  assertEquals(await world.copy(), "ok", "a script may be repeated");
-  assertEquals([await world.copy("b"), world.to.texts], ["mirror_promoted", ["a"]]);
-  assertEquals(await world.run(), "ok", "a permanent relay just ends");
-  world.source.create("orders");
-  assertEquals(await world.copy("other"), "mirror_promoted");
-});
-
-test("`isOnce` only warns of such records once the mirror is in use", async (world) => {
-  await world.copy("a");
-  await promote(world.target, "orders");
+  assertEquals(await world.copy(), "mirror_promoted");
   world.to.publish("own");
-  assertEquals(await world.copy(), "ok");
-  assert(!world.log.includes("lacks records"));
-  assertEquals(await world.copy("b"), "ok");
-  assertMatch(world.log, /warning: orders was promoted, and lacks records/);
-  world.source.create("orders");
-  assertEquals(await world.copy(), "ok");
-  assertMatch(world.log, /cannot be compared with its source, which was recreated/);
+  assertEquals([await world.copy("b"), world.to.texts], ["mirror_promoted", ["a", "own"]]);
+  assertEquals(await world.run(), "ok", "a permanent relay just ends");
 });
 
 test("`isOnce` fails if a promotion ends its copy early", async (world) => {
@@ -437,24 +413,6 @@ test("`isOnce` fails if a promotion ends its copy early", async (world) => {
   await sleep(3000);
   await promote(world.target, "orders");
   assertEquals(await running, "mirror_promoted");
-});
-
-test("a promoted mirror does not lack the copies that no relay has saved", async (world) => {
-  const running = world.run();
-  await sleep(2100);
-  world.from.publish("a");
-  await promote(world.target, "orders");
-  await running;
-  world.to.publish("own");
-  assertEquals([await world.copy(), world.to.texts], ["ok", ["a", "own"]]);
-  assert(!world.log.includes("lacks records"));
-});
-
-test("a promoted mirror lacks the copies that its target has lost", async (world) => {
-  await world.copy("a", "b");
-  await promote(world.target, "orders");
-  world.to.failOver(1);
-  assertEquals(await world.copy(), "mirror_promoted");
 });
 
 /** A clock that is ahead by what `aheadMs` returns. */

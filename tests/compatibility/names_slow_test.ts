@@ -8,12 +8,15 @@ import { todaysNames } from "./names.ts";
 Deno.test("a released name still exists, or the upgrade notes name its successor", async () => {
   const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
   const notes = read("../../docs/upgrades.md");
+  const successorOf = (name: string) => notes.split(`| \`${name}\` | \``)[1]?.split("`")[0];
   const today = await todaysNames();
   const missing = read(`released/${lastRelease()}/names.txt`).trim().split("\n").filter((line) => {
     const [, name = "", words = ""] = /^([^:]*):(.*)$/.exec(line)!;
-    const successor = notes.split(`| \`${name}\` | \``)[1]?.split("`")[0];
-    const found = today.get(name) ?? today.get(successor ?? name);
-    return found === undefined || words.split(" ").some((word) => word !== "" && !found.has(word));
+    const found = today.get(name) ?? today.get(successorOf(name) ?? name);
+    const exists = (word: string) =>
+      found?.has(word) ||
+      found?.has(successorOf(`${name} ${word}`)?.slice(name.length + 1) ?? word);
+    return found === undefined || words.split(" ").some((word) => word !== "" && !exists(word));
   });
   assertEquals(missing, []);
 });

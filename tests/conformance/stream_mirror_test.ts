@@ -53,8 +53,6 @@ Deno.test("a stream mirror copies, shows its groups, translates and is promoted"
   const billing = await target.client.stream("orders").group("billing").describe();
   assertEquals([billing.ordered, billing.subjects], [true, ["orders.>"]]);
   assertStringIncludes((await target.mirror("promote orders -y")).out, "kept its position");
-  const again = await target.mirror(ONCE, source);
-  assertEquals(again.err, "orders: the mirror was promoted, so nothing more is copied\n");
 });
 
 Deno.test("a stream mirror follows, and reports to a terminal and to Prometheus", async () => {
@@ -129,26 +127,15 @@ Deno.test("a promotion reports the started groups, and then fails for a refused 
   assertMatch((await target.mirror("promote orders -y")).out, /\naudit +0 +0 +started\n/);
 });
 
-Deno.test("a cut-over fails after a rehearsal, but not for records that it omits", async () => {
+Deno.test("a cut-over fails after a rehearsal", async () => {
   await using source = await Site.start(ORDERS);
   await using target = await Site.start(ORDERS);
-  const orders = source.client.stream("orders");
-  const once = `${ONCE} --subject eu.> --without eu.7`;
-  await orders.publish("a", { subject: "eu.1" });
-  assertEquals(await target.mirror(once, source), QUIET);
+  await source.client.stream("orders").publish("a");
+  assertEquals(await target.mirror(ONCE, source), QUIET);
   await target.mirror("promote orders -y");
-  for (const subject of ["us.1", "eu.7"]) await orders.publish("left out", { subject });
-  assertEquals((await target.mirror(once, source)).code, 0);
-  await orders.publish("b", { subject: "eu.1" });
-  const { code, err } = await target.mirror(once, source);
+  const { code, err } = await target.mirror(ONCE, source);
   assertEquals(code, 1);
-  assertMatch(err, /^felix: orders was promoted, and lacks records .* copy it again\n$/);
-
-  await target.client.stream("orders").publish("own");
-  const warned = await target.mirror(once, source);
-  assertEquals(warned.code, 0, "a scheduled run continues after a real failover");
-  assertMatch(warned.err, /^orders: warning: orders was promoted, and lacks records /);
-  assertEquals((await target.mirror(once.replace("--once", "--cut-over"), source)).code, 1);
+  assertMatch(err, /^felix: orders is already promoted, .* copy it again\n$/);
 });
 
 Deno.test("one command promotes several mirrors, and one that fails stops no other", async () => {
@@ -306,9 +293,8 @@ Deno.test("a relay of a promoted stream mirror ends although the source is gone"
   for (const site of [source, empty]) {
     assertEquals(await target.mirror("run orders --source prod", site), ended);
     const { code, err } = await target.mirror(ONCE, site);
-    assertEquals(code, 0, "a script may repeat a cut-over whose source was removed");
-    assertMatch(err, /^orders: warning: the source was not found or reached, /);
-    assertEquals((await target.mirror("run orders --source prod --cut-over", site)).code, 1);
+    assertEquals(code, 1);
+    assertMatch(err, /^felix: orders is already promoted, /);
   }
 });
 
