@@ -5,7 +5,9 @@ import type { StreamCheckpoint } from "@felix/client";
 import { Problem } from "./problem.ts";
 
 /** Matches an event's id. */
-export const EVENT_ID = /\d{1,15}(?:\.\d{1,15})*(?:-\d[\d._]*)?/;
+export const EVENT_ID = /\d{1,15}(?:\.\d{1,15})*(?:-\d[\d._]*)?(?:~partial)?/;
+/** Ends the position of a page that asked for all records and may lack some. */
+export const PARTIAL = "~partial";
 
 /** The id for a checkpoint of `shards` shards; `null` for a stream without offsets. */
 export function eventIdOf(
@@ -30,7 +32,7 @@ export function checkpointOf(
   stream: string,
   shards: readonly number[],
 ): StreamCheckpoint {
-  const [offsetsText, logsText] = id.split("-");
+  const [offsetsText, logsText] = id.replace(PARTIAL, "").split("-");
   const offsets = offsetsText!.split(".");
   const logs = logsText?.split("_");
   for (const { length } of [offsets, logs ?? offsets]) {

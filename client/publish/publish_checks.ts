@@ -87,6 +87,11 @@ function unchangedOf(call: CheckedCall, condition: IfUnchanged): UnchangedSubjec
   if (since.stream !== call.stream) {
     refuse(`since is a checkpoint of ${since.stream}, not of ${call.stream}`, call);
   }
+  if (since.isPartial) {
+    const message = "since is of a page that asked for all records and may lack some, because of " +
+      "retention, a trim or maxBytes: if the newest records suffice, read with a finite last";
+    refuse(message, call);
+  }
   const positions = Object.entries(since.next ?? {}).map(([shard, next]) => {
     const log_id = since.logIds?.[shard] ?? "";
     const isValid = /^\d{1,9}$/.test(shard) && /^\d{1,16}$/.test(next) &&

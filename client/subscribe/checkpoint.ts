@@ -16,6 +16,11 @@ export interface StreamCheckpoint {
    * the stream was recreated, and with `CursorError` if a failover lost records that were read.
    */
   readonly logIds?: Readonly<Record<string, string>>;
+  /**
+   * Set if the checkpoint is of a page that was read with `last: Infinity` and has `mayHaveOlder`.
+   * `ifUnchanged` refuses such a checkpoint; `resume` accepts it.
+   */
+  readonly isPartial?: true;
 }
 
 /** The options of `subscribe` that decide whether a checkpoint applies. */

@@ -2,6 +2,7 @@
 // the history and following from its end gives what a subscriber from the start gets.
 
 import type { FelixEvent, StoredRecord, StreamHandle } from "@felix/client";
+import { InvalidArgumentError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import { connectTo } from "../support/dev_client.ts";
@@ -245,6 +246,28 @@ Deno.test("a page of the newest records says whether there may be older matches"
   }
   await stream.trim(1n, { shard: 1, expectedOffset: 4n });
   assertEquals([await mayHaveOlder({}), await mayHaveOlder({ shard: 0 })], [true, undefined]);
+});
+
+Deno.test("a condition refuses the checkpoint of a page that may lack some of all", async () => {
+  await using broker = await start([1]);
+  await using client = await connectTo(broker);
+  const stream = client.stream("s0");
+  const subjects = ["a"];
+  const publishAfter = async (options: { last: number; maxBytes?: number }) => {
+    const since = (await stream.read({ subjects, ...options })).checkpoint!;
+    return await stream.publish("x", { subject: "a", ifUnchanged: { subjects, since } });
+  };
+  const isRefused = (options: { last: number; maxBytes?: number }) =>
+    assertRejects(() => publishAfter(options), InvalidArgumentError, "a finite last");
+  for (const _ of [1, 2]) await publishAfter({ last: Infinity });
+  await isRefused({ last: Infinity, maxBytes: 1 });
+  await stream.trim(1n, { expectedOffset: 2n });
+  await isRefused({ last: Infinity });
+  const { checkpoint } = await stream.read({ subjects, last: Infinity });
+  const { offset } = await publishAfter({ last: 10 });
+  await using resumed = await stream.subscribe({ resume: JSON.parse(JSON.stringify(checkpoint)) });
+  assertEquals((await resumed[Symbol.asyncIterator]().next()).value?.offset, offset);
+  assertEquals(resumed.checkpoint().isPartial, undefined);
 });
 
 testInMemory("only the call's own timeout ends a search that makes progress", async () => {

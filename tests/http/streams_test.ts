@@ -279,6 +279,24 @@ Deno.test("records and events can be filtered by subject", async () => {
   assertMatch(await raw.until(/data: .*\n\n/), /"offset":5,.*"key":"b.2"/);
 });
 
+Deno.test("a condition refuses the position of a page that lacks some of all records", async () => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  const record = { subject: "a", text: "x" };
+  const read = async (last: number) =>
+    (await api(`GET streams/events/records?subject=a&last=${last}`)).json.position;
+  const publish = (since: string) =>
+    api(`POST streams/events/records?ifUnchanged=a&since=${since}`, record);
+  assertEquals((await publish(await read(1000))).status, 201);
+  await api("POST streams/events/records", Array(1000).fill(record));
+  const partial = await read(1000);
+  assertEquals(codeOf(await publish(partial)), "400 invalid_argument");
+  assertEquals((await publish(await read(999))).status, 201);
+  using raw = await RawHttp.open(broker);
+  await raw.send(headOf(broker, `GET streams/events/events?from=${partial}`));
+  assertMatch(await raw.until(/data: .*\n\n/), /"offset":1001\b/);
+});
+
 Deno.test("a subject's newest records in all shards can be read, and followed", async () => {
   await using broker = await startBroker();
   const api = apiOf(broker);
