@@ -26,7 +26,7 @@ const RESULT_CODEC: JobCodec = {
 };
 
 /** Encodes a job's result, unless it is too large. @throws {InvalidArgumentError} */
-export function sizedResultOf(codec: JobCodec, value: unknown, operation: string): AckOutcome {
+function sizedResultOf(codec: JobCodec, value: unknown, operation: string): AckOutcome {
   const result = value === undefined ? undefined : encode(codec, value, operation);
   if ((result?.length ?? 0) <= JOB_LIMITS.resultBytes) return { result };
   return { result: undefined, resultError: "it is larger than 64 KiB" };

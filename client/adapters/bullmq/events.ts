@@ -7,7 +7,7 @@ import { guarded, outlast } from "../../call/call_guard.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import type { JobJson } from "./bullmq_types.ts";
 import { headerOf, isPrioritized, jsonOf, notesIn, notesOf, stateOf } from "./job_format.ts";
-import { withLargeResult } from "./large_results.ts";
+import { type WholeEntry, withResult } from "./results.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** Maximum unfinished jobs whose last state is remembered. */
@@ -127,7 +127,7 @@ export class Events {
       await this.#queue.ask("deno.job_get", { ...reference, wait_ms: RESULT_MS });
       entry = await this.#queue.entry(reference);
     }
-    if (isCompleted) entry = await withLargeResult(this.#queue, entry);
+    if (isCompleted) entry = await withResult(this.#queue, entry);
     return entry && jobOf({ ...id !== undefined && { id }, ...entry });
   }
 
@@ -137,7 +137,7 @@ export class Events {
     const ids = [...new Set([...this.#queue.awaited, ...active])];
     const entries = await mapBounded(
       ids,
-      async (id) => withLargeResult(this.#queue, await this.#queue.find(id)),
+      async (id) => withResult(this.#queue, await this.#queue.find(id)),
     );
     return entries.flatMap((entry) => {
       const state = entry?.removed ? "completed" : entry?.state;
@@ -224,7 +224,12 @@ export class Events {
       return [["removed", { jobId, prev: prev === "waiting" ? job.waitsIn : prev }]];
     }
     see(state === "dead" ? "failed" : state);
-    if (state === "completed") return [[state, { jobId, returnvalue, prev: "active" }]];
+    if (state === "completed") {
+      const completed: Event = [state, { jobId, returnvalue, prev: "active" }];
+      if (job.lostReason === undefined) return [completed];
+      // Only `waitUntilFinished` listens to this name, and rejects.
+      return [[`failed:${jobId}`, { failedReason: job.lostReason }], completed];
+    }
     const isExhausted = attemptsMade >= (opts.attempts ?? 0);
     return [
       ["failed", { jobId, failedReason, prev: "active" }],
@@ -240,6 +245,8 @@ function hasEnded(state: string): boolean {
 /** What events say of a job. */
 interface Job {
   readonly json: JobJson;
+  /** Why its result cannot be read. */
+  readonly lostReason: string | undefined;
   /** BullMQ's state of it when it was looked up. */
   readonly state: string;
   readonly dueMs: bigint | undefined;
@@ -258,7 +265,7 @@ interface Job {
   readonly hasEnded: boolean;
 }
 
-function jobOf(entry: JobEntry): Job {
+function jobOf(entry: WholeEntry): Job {
   const header = headerOf(entry.block);
   // An id that a newer job has since taken was this job's when the event happened.
   const json = jsonOf({ ...entry, payload: undefined, superseded: false }, header);
@@ -266,6 +273,7 @@ function jobOf(entry: JobEntry): Job {
   const hasFailed = json.attemptsMade > 0 && (!!removeOnFail || json.attemptsMade >= attempts);
   return {
     json,
+    lostReason: entry.lost?.message,
     state: entry.removed ? "completed" : stateOf(entry),
     dueMs: entry.due_ms,
     felixId: entry.id ?? json.id,

@@ -34,6 +34,7 @@ export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\bBatch(GroupHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
   [/\bWorkflowJob\b(?=.* from "@felix)/g, "HandlerJob as $&"],
   [/(?<=job\.step\("default", )\(now: number = 5\) => now \+ 1000/g, "() => 1005"],
+  [/(?<=mirror run .*)--cut-over/g, "--once"],
   // The stream of the Socket.IO adapter needs a retention.
   [/(?<=\[\[\{ name: "events", durable: true)(?= \}\], \[\{ name: "sessions")/g, RETAINED],
   [/(?<="the Socket.IO adapter", \{ durable: true, env)/g, `: { ...env, ${BROKER_RETENTION} }`],
@@ -150,5 +151,19 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "pub and sub publish and read records",
     isInClient: true,
     why: "It expects a warning for a command that names no shard of several, which is now refused.",
+  },
+  ...[
+    "a stream mirror copies, shows its groups, translates and is promoted",
+    "a cut-over fails after a rehearsal, but not for records that it omits",
+    "a relay of a promoted stream mirror ends although the source is gone",
+  ].map((test) => ({
+    test,
+    isInClient: true as const,
+    why: "It expects `mirror run --once` to succeed for a promoted mirror.",
+  })),
+  {
+    suite: "interop",
+    test: "a worker that ignores a job's header cannot try it without end",
+    why: "It feigns a queue's worker from before 0.11.0, which is no longer served.",
   },
 ];

@@ -419,13 +419,13 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals(runs, 3);
   });
 
-  await step("a worker that ignores a job's header cannot try it without end", async (open) => {
+  await step("a worker that is no queue's cannot try a job without end", async (open) => {
     await open.queue("released").add("send", {});
     await using connection = await RawConnection.connect(broker);
     const stream = await connection.stream();
     const group = { tenant_id: "t1", namespace: "default", stream: "released", group: "workers" };
     const request = { ...group, shard: 0, request_id: 1 };
-    const asWorker = { max_records: 1, wait_ms: 5000, worker: 1, queue: true };
+    const asWorker = { max_records: 1, wait_ms: 5000, worker: 1 };
     for (const _ of [1, 2]) {
       await stream.ask({ type: "group_poll", ...request, ...asWorker });
       await stream.ask({ type: "group_nack", ...request, offset: 0 });

@@ -7,8 +7,12 @@ import type { GroupEnvironment } from "../shared/group_environment.ts";
 /** Reads the Unix time at which a job ended; see `JobHistory.endedMsOf`. */
 type ReadEnd = () => Promise<number>;
 
+/** Maximum stored times that one call reads, so that a new leader's other upkeep continues. */
+const MAX_DATED = 1024;
+
 interface End<Item> {
   readonly item: Item;
+  readonly bytes: number;
   endedMs: number;
 }
 
@@ -17,9 +21,18 @@ export class EndTimes<Key, Item> {
   readonly #environment: GroupEnvironment;
   #ends = new Map<Key, End<Item>>();
   readonly #undated = new Map<Key, ReadEnd>();
+  readonly #bytesOf: (item: Item) => number;
+  #bytes = 0;
 
-  constructor(environment: GroupEnvironment) {
+  /** `bytesOf` estimates the memory that an item takes when its job ends. */
+  constructor(environment: GroupEnvironment, bytesOf: (item: Item) => number) {
     this.#environment = environment;
+    this.#bytesOf = bytesOf;
+  }
+
+  /** The memory that all items take. */
+  get bytes(): number {
+    return this.#bytes;
   }
 
   get all(): ReadonlyMap<Key, Readonly<End<Item>>> {
@@ -29,16 +42,20 @@ export class EndTimes<Key, Item> {
   /** Adds an item, unless it is known. Without `readEnd`, its job has just ended. */
   add(key: Key, item: Item, readEnd?: ReadEnd): void {
     if (this.#ends.has(key)) return;
-    this.#ends.set(key, { item, endedMs: this.#environment.nowMs() });
+    const bytes = this.#bytesOf(item);
+    this.#bytes += bytes;
+    this.#ends.set(key, { item, bytes, endedMs: this.#environment.nowMs() });
     if (readEnd !== undefined) this.#undated.set(key, readEnd);
   }
 
   delete(key: Key): void {
+    this.#bytes -= this.#ends.get(key)?.bytes ?? 0;
     this.#ends.delete(key);
     this.#undated.delete(key);
   }
 
   clear(): void {
+    this.#bytes = 0;
     this.#ends.clear();
     this.#undated.clear();
   }
@@ -48,12 +65,13 @@ export class EndTimes<Key, Item> {
     const { nowMs, wallMs, isClockTrusted } = this.#environment;
     if (this.#undated.size === 0 || isClockTrusted?.() === false) return;
     const wallAheadMs = wallMs() - nowMs();
-    for (const [key, readEnd] of this.#undated) {
+    for (const [key, readEnd] of this.#undated.entries().take(MAX_DATED)) {
       const storedMs = await readEnd();
       const end = this.#ends.get(key);
       if (end !== undefined) end.endedMs = Math.min(end.endedMs, storedMs - wallAheadMs);
       this.#undated.delete(key);
     }
+    if (this.#undated.size > 0) return;
     this.#ends = new Map([...this.#ends].sort(([, one], [, other]) => one.endedMs - other.endedMs));
   }
 }

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertNotEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
+import { poll } from "../../../../tests/support/poll.ts";
 import { DEPENDENCY_STATES, tableKey } from "../journal/stored_dependencies.ts";
 import { GroupWorld, resultOf } from "../testing/group_fixture.ts";
 import { add, addNumbered, claim, job } from "../testing/job_fixture.ts";
@@ -157,6 +158,26 @@ Deno.test("rows whose head a crash has outlived are deleted", async () => {
   await world.journal.write(tableKey("workers", "t"), null);
   await world.time.pass(3000);
   assertEquals(world.journal.jobs.dependencies.tables.size, 0);
+});
+
+Deno.test("finished jobs retain their tables, within a share of the job memory", async () => {
+  const world = await GroupWorld.open();
+  for (let next = 0; next < 1200; next += 600) {
+    await addNumbered(world, 600);
+    const { token } = await claim(world, 600);
+    const offsets = Array.from({ length: 600 }, (_, at) => next + at);
+    await Promise.all(offsets.map((job) => write(world, { table: `${job}`, job })));
+    await Promise.all(offsets.map((offset) => world.group().ack({ offset, attempts: 1, token })));
+  }
+  await world.time.pass(10_000);
+  const { tables } = world.journal.jobs.dependencies;
+  assertEquals(tables.size, 1200);
+  world.jobEnvironment.budgetBytes = 4 * 1100 * 1000;
+  await poll(() => world.time.pass(1000).then(() => tables.size <= 1100));
+  assertEquals([tables.size, tableOf(world, "0")], [1100, undefined]);
+  await write(world, { table: "1199", changes: [pending("late")] });
+  await poll(() => world.time.pass(1000).then(() => tableOf(world, "1199") === undefined));
+  assertEquals(tables.size, 1099);
 });
 
 Deno.test("full job memory refuses new dependencies, but no outcome", async () => {

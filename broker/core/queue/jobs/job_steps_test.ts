@@ -169,7 +169,7 @@ Deno.test("a job's steps are deleted after it finishes, but not while it is dead
   assertEquals(world.groups.jobs.steps.isEmpty, true);
 });
 
-Deno.test("only the last thousand finished jobs retain their steps", async () => {
+Deno.test("finished jobs retain their steps, within a share of the job memory", async () => {
   const world = await GroupWorld.open();
   for (let offset = 0; offset < 1200;) {
     await addNumbered(world, 600);
@@ -181,6 +181,10 @@ Deno.test("only the last thousand finished jobs retain their steps", async () =>
     );
   }
   await world.time.pass(2000);
+  assertEquals(await stepsOf(world, 0), [1]);
+  // A quarter of this budget holds 1,000 jobs with one step.
+  world.jobEnvironment.budgetBytes = 4 * 1000 * 900;
+  await world.time.pass(3000);
   assertEquals([await stepsOf(world, 199), await stepsOf(world, 200)], [[], [1]]);
 });
 

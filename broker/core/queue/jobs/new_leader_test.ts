@@ -85,7 +85,7 @@ Deno.test("a clock that is not trusted neither dates nor expires a job's end", a
   assertEquals(stored(world), [[], []]);
 });
 
-Deno.test("a new leader keeps the steps of the thousand jobs that ended last", async () => {
+Deno.test("a new leader short of memory keeps the steps of the jobs that ended last", async () => {
   const world = await GroupWorld.open();
   const ack = await running(world, 1000);
   await ack(999);
@@ -96,6 +96,9 @@ Deno.test("a new leader keeps the steps of the thousand jobs that ended last", a
   const last = { offset: 1000, attempts: 1, token: (await claim(world, 1)).token };
   await world.groups.jobs.saveSteps(world.group(), last, { steps: [Uint8Array.of(1)] });
   await world.group().ack(last);
+  await world.time.pass(3000);
+  // A quarter of this budget holds 1,000 jobs with one step. Other memory is left out.
+  Object.assign(world.jobEnvironment, { budgetBytes: 4 * 1000 * 900, usedBytes: 1001 * 900 });
   await world.time.pass(1000);
   await poll(() => world.journal.jobs.steps.jobCount === 1000);
   assertEquals([0, 999].map((offset) => stored(world)[0]!.includes(offset)), [true, false]);
