@@ -53,7 +53,8 @@ cannot be undone ask for confirmation on a terminal and need \`--yes\` elsewhere
 
 In human-readable output, names and errors stay on one line: line breaks and control or invisible
 characters are shown as \`\\n\`, \`\\x1b\` or \`\\u202e\`. With \`--json\` they are exact, and
-payloads are exact bytes in pipes and files.
+payloads are exact bytes in pipes and files. A command that \`felix\` offers for pasting is quoted
+for your shell, and keeps your context, tenant and namespace.
 `;
 
 const ELSEWHERE = `## Without a broker

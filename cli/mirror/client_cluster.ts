@@ -5,6 +5,7 @@ import { AuthError, FelixError, ProtocolError, UnsupportedError } from "@felix/c
 import type { FelixClient, PageOptions, StreamGroupShard, StreamHandle } from "@felix/client";
 import { askPage, fromUtf8, nearestOffset, publishIf, SHARD_ACCESS } from "@felix/client/internal";
 import type { FelixStream } from "@felix/client/internal";
+import { offeredCommand } from "@felix/wire/internal";
 import { hasCode } from "./cluster.ts";
 import type {
   Caveat,
@@ -42,7 +43,7 @@ function explainCreation(kind: "stream" | "cache", name: string): (error: unknow
       ["create", "manage"].some((verb) => error.message.includes(`allow ${kind}.${verb}`));
     if (!isRefused) throw error;
     const message = `the target's cluster has no ${kind} ${name}; create it with ` +
-      `\`felix ${kind} create\`, or give the target's credential ${kind}.create`;
+      `\`${offeredCommand([kind, "create"])}\`, or give the target's credential ${kind}.create`;
     throw new AuthError("forbidden", { message, operation, cause: error });
   };
 }

@@ -18,7 +18,9 @@ export async function promoteMirrors(call: Call): Promise<void> {
   await using client = await call.connect();
   const cluster = clusterOf(client);
   if (isSingle) await requireState(cluster, names);
-  call.confirm(`End the stream ${isSingle ? "mirror" : "mirrors"} ${names} permanently?`);
+  await call.confirmInNamespace(
+    `End the stream ${isSingle ? "mirror" : "mirrors"} ${names} permanently?`,
+  );
   const running = streams.map((stream) => {
     return { stream, settled: Promise.allSettled([promote(cluster, stream)]) };
   });

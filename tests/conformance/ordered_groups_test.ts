@@ -98,7 +98,9 @@ async function reports(client: FelixClient, lines: string[]): Promise<void> {
     if (claim.offset === 0n) fail();
     texts.push(claim.text());
   }, { retry: RETRY, onError() {} });
-  await logged(/failed 6 times, and holds back .* dead-letters create reports ordered \d:0`/);
+  await logged(
+    /failed 6 times, and holds back .* dead-letters create reports ordered \d:0 --tenant t1 --namespace default`/,
+  );
   const { blocked, blocking } = (await group.describe()).shards[shard!]!;
   const [{ attempts, ...record }] = blocking as [NonNullable<typeof blocking>[0]];
   assertEquals([blocked, record, texts], [1, {
