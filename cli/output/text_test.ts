@@ -84,7 +84,7 @@ Deno.test("text becomes UTF-8 with plain line breaks, however it is cut into pie
   await assertRejects(() => read(Uint8Array.of(0x5a, 0x6f, 0xeb)), Error, "not text in UTF-8");
 });
 
-Deno.test("a table, a line and an input may have more parts than a call has arguments", async () => {
+Deno.test("a table, a line and an input may have 200,000 parts", async () => {
   assertEquals(table(["N"], Array(200_000).fill(["1"])).length, 400_002);
   const pieces = Array(200_000).fill(bytes("x"));
   assertEquals((await Array.fromAsync(lineBatches(pieces)))[0]![0]!.length, 200_000);

@@ -98,8 +98,9 @@ async function reports(client: FelixClient, lines: string[]): Promise<void> {
     if (claim.offset === 0n) fail();
     texts.push(claim.text());
   }, { retry: RETRY, onError() {} });
+  const command = "dead-letters create reports ordered \\d:0 --tenant t1 --namespace default";
   await logged(
-    /failed 6 times, and holds back .* dead-letters create reports ordered \d:0 --tenant t1 --namespace default`/,
+    new RegExp(`failed 6 times, and holds back .* ${command}\``),
   );
   const { blocked, blocking } = (await group.describe()).shards[shard!]!;
   const [{ attempts, ...record }] = blocking as [NonNullable<typeof blocking>[0]];

@@ -5,7 +5,7 @@ import { repositoryFiles } from "./repository.ts";
 
 const SOURCE = /^(broker|cli|client|console|controlplane|service)\/.*(?<!_test)\.tsx?$/;
 /** `felix`, then nothing but words and flags up to a substitution. */
-const BY_HAND = /\bfelix (?:[\w-]+ ){0,5}\$\{/;
+const BY_HAND = /(?<!\.)\bfelix (?:[\w-]+ ){0,5}\$\{/;
 /** These write only the names and examples of commands, and the version. */
 const HELP = /^cli\/(command_line|dispatch|documentation|output\/(help|completions))\.ts$/;
 
