@@ -1,6 +1,6 @@
-// The limit of every text and list in a request (spec/wire.md §1.7). Rule: a member has the default
-// of its kind unless it is named here, so a new member is never without a limit. Payload bytes are
-// limited where they are stored.
+// The limit of every text, list and byte string in a request (spec/wire.md §1.7). Rule: a member
+// has the default of its kind unless it is named here, so a new member is never without a limit.
+// The parts of a record or value are limited together, where they are stored.
 
 import { MAX_HEADERS, MAX_RECORD_BYTES } from "./binary/record_block.ts";
 import { MAX_REQUEST_VALUES } from "./json/json_decode.ts";
@@ -80,9 +80,14 @@ export const MEMBER_LIMITS: readonly MemberLimit[] = [
   { kind: "list", members: ["lost_polls"], max: MAX_LOST_POLLS, what: "Lost polls of a worker" },
 ];
 
-/** The limit of a member; `null` if it has no length, or is payload. */
+const RECORD_PARTS = ["payload", "payloads", "block", "blocks", "value", "event"];
+
+/** The limit of a member; `null` if it has no length, or is part of a record or value. */
 export function limitOf(name: string, { kind }: JsonShape): number | null {
-  if (kind === "bytes") return name === "key" || name === "entity_key" ? MAX_TEXT_LENGTH : null;
+  if (kind === "bytes") {
+    if (RECORD_PARTS.includes(name)) return null;
+    return name === "key" || name === "entity_key" ? MAX_TEXT_LENGTH : MAX_RECORD_BYTES;
+  }
   if (kind !== "text" && kind !== "list") return null;
   const named = MEMBER_LIMITS.find((each) => each.kind === kind && each.members.includes(name));
   return named?.max ?? (kind === "text" ? MAX_TEXT_LENGTH : MAX_LIST_LENGTH);

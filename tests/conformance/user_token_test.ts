@@ -42,10 +42,12 @@ testWithPermissions("a user token grants only the streams and cache keys it list
   const mistakes = [
     user.createToken({ subject: "bob", allow }),
     backend.createToken({ subject: "bob", allow: ["room-7"] }),
+    backend.createToken({ subject: "bob", allow: [`${"stream.read,".repeat(500)}stream.read:a`] }),
     backend.createToken({ subject: "bob", allow, ttlMs: 3_600_001 }),
     backend.createToken({ subject: "bob", allow: ["stream.reed:room-7"] }),
   ];
   assertEquals(await Promise.all(mistakes.map(codeOf)), [
+    "invalid_argument",
     "invalid_argument",
     "invalid_argument",
     "invalid_argument",

@@ -21,8 +21,8 @@ function sampled(members: Member[]): Member[] {
   return [...new Map(limited.map((each) => [`${each.kind} ${each.path}`, each])).values()];
 }
 
-Deno.test("only payloads lack a limit in the native protocol; their handlers have one", () => {
-  const payloads = "block blocks data event headers payload payloads progress result steps value";
+Deno.test("only the parts of a record are left to the limits of their handlers", () => {
+  const payloads = "block blocks event payload payloads value";
   assertEquals(unlimited(nativeMembers()), ["body", ...payloads.split(" ")].sort());
 });
 

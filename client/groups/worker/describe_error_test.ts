@@ -28,3 +28,9 @@ Deno.test("describeError never throws", async () => {
     assert(describeError(thrown()).detail.isWellFormed());
   }));
 });
+
+Deno.test("a million blank lines in a message are described without a search in each", () => {
+  // A quadratic search would take about half an hour.
+  const { detail } = describeError(new Error(`page${"\n".repeat(1_000_000)}end`));
+  assert(detail.startsWith("Error: page\n"));
+});

@@ -6,7 +6,7 @@ import { MAX_RECORD_BYTES } from "@felix/wire";
 import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import { openApiDocument } from "../../../broker/gateway/openapi.ts";
-import { json, publish, readJson } from "../../conformance/frames.ts";
+import { concat, frame, json, publishBody, readJson, uint } from "../../conformance/frames.ts";
 import { RawConnection } from "../../conformance/raw_client.ts";
 import { apiOf, callerOf } from "../../http/api.ts";
 import { connectTo } from "../../support/dev_client.ts";
@@ -77,16 +77,18 @@ Deno.test("the largest native requests harm no other client", async () => {
       const stream = await connection.stream();
       await stream.offer(json(build(size)));
       await stream.finish();
-      const frame = await stream.next(trial).catch(() => null);
+      const response = await stream.next(trial).catch(() => null);
       stream.cancel();
-      if (!isBeyond || frame === null) continue;
-      assertLess(frame.payload.length, 10_000, `${trial}: the response repeats it`);
-      const { type } = readJson(frame);
+      if (!isBeyond || response === null) continue;
+      assertLess(response.payload.length, 10_000, `${trial}: the response repeats it`);
+      const { type } = readJson(response);
       assert(["error", "publish_error", "unsupported"].includes(`${type}`), `${trial}: ${type}`);
     }
     note("a binary batch of three million records");
     const stream = await connection.stream();
-    await stream.send(publish({ payloads: Array(3_000_000).fill(""), requestId: 1 }));
+    const beforeCount = publishBody({ payloads: [] }).slice(0, -4);
+    const empties = concat(uint(3_000_000, 4), new Uint8Array(4 * 3_000_000));
+    await stream.send(frame(0x0009, concat(uint(1, 8), uint(1, 1), beforeCount, empties)));
     assert(new TextDecoder().decode((await stream.frame()).payload).includes("send smaller"));
   });
 });
@@ -105,7 +107,11 @@ Deno.test("the largest HTTP requests harm no other client", async () => {
       // The server may close the connection before it has received a body that it refuses.
       if (body.length > 16_000_000) continue;
       const { status } = await api(line, body);
-      assert(status < 500 && (!isBeyond || status >= 400), `${trial}: ${status}`);
+      // A standalone broker creates no tokens, and says so with 501.
+      assert(
+        (status < 500 || status === 501) && (!isBeyond || status >= 400),
+        `${trial}: ${status}`,
+      );
     }
   });
 });

@@ -180,6 +180,7 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "locks, loads and counters survive eviction and clear",
     isInClient: true,
     why: "It expects `keys` to list the entries of locks.",
+  },
   ...[
     "a stream mirror copies, shows its groups, translates and is promoted",
     "a cut-over fails after a rehearsal, but not for records that it omits",
