@@ -95,10 +95,9 @@ async function groupSettings(felix: Felix): Promise<void> {
   await done(felix, "group create events views --ordered");
   assertEquals(await done(felix, "group poll events views --max 9"), "0:0:1\thello\n");
   await done(felix, "group nack events views 0:0:1 --delay-ms 600000");
-  assertMatch(
-    await done(felix, "group show events views"),
-    /is ordered, and receives all records\n[^]*\n0:0 +1 +-\n[^]* create events views 0:0\n$/,
-  );
+  const shown = await done(felix, "group show events views");
+  assertMatch(shown, /is ordered, and receives all records\n[^]*\n0:0 +1 +-\n/);
+  assertMatch(shown, / create events views 0:0 --tenant t1 --namespace default\n$/);
   await done(felix, "group dead-letters create events views 0:0");
   assertEquals(await done(felix, "group poll events views --max 9"), "0:1:1\tone\n");
   await fails(felix, 2, "group update events views");

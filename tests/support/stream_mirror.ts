@@ -59,6 +59,9 @@ export class Site implements AsyncDisposable {
       if ("help" in parsed) throw new Error(`${line} is no command`);
       const call = new Call(host, parsed.args, parsed.flags);
       call.connect = (asked) => this.connect(asked);
+      const { broker: addresses, tenant, token } = this.broker;
+      call.connectOptions = () =>
+        Promise.resolve({ addresses, tenant, token, namespace: NAMESPACE });
       await (source ? runMirrors(call, () => source.connect()) : parsed.command.run(call));
       return { code: 0, out, err };
     } catch (error) {

@@ -195,4 +195,14 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "a worker that ignores a job's header cannot try it without end",
     why: "It feigns a queue's worker from before 0.11.0, which is no longer served.",
   },
+  ...["the consumer group commands work", "reports"].map((test) => ({
+    test,
+    isInClient: true as const,
+    why: "It expects an offered command without `--tenant` and `--namespace`.",
+  })),
+  {
+    test: "one command promotes several mirrors, and one that fails stops no other",
+    isInClient: true,
+    why: "Its fake of the command has no addresses, which the question now names.",
+  },
 ];
