@@ -220,9 +220,13 @@ async function settingsAndSchedules({ tab, client }: Setting): Promise<void> {
   await tab.sees("fast is not valid", refused);
   await tab.audit();
   await tab.click("Close");
-  await tab.act("Edit", "update events --concurrency 0 --key-rate 5/1000 --backoff 1000/60000 -n", {
-    fields: { Concurrency: "", "Rate limit per key": "5/1000", "Back-off": "1000/60000" },
-  });
+  await tab.act(
+    "Edit",
+    "update events --concurrency 0 --key-rate 5/1000 --backoff 1000/60000 --tenant",
+    {
+      fields: { Concurrency: "", "Rate limit per key": "5/1000", "Back-off": "1000/60000" },
+    },
+  );
   await tab.sees("5 per 1 s");
   await tab.sees("1 s to 1 min");
   const { attempts, concurrency } = await queue.settings();
