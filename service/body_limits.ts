@@ -1,5 +1,5 @@
-// The limit of every string, array and map in a JSON body of either HTTP API. Rule: a member has the
-// default of its kind unless its schema states a maximum. The check comes before validation, which
+// The limit of every string, array and map in a JSON body of either HTTP API. Rule: a member has
+// its kind's default unless its schema states a maximum. The check comes before validation, which
 // would report every wrong element of a long array.
 
 /** Maximum UTF-16 length of a string. */

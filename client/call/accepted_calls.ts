@@ -1,8 +1,9 @@
 // The calls that a client has accepted and that no sender's queue holds (spec/client.md §15). Rule:
 // `flush` and `close` wait for those that change something, wherever they are held.
 
-import type { Creation } from "../routing/route.ts";
+import type { Route } from "../routing/route.ts";
 import { ValidationTurns } from "../values/validation_turns.ts";
+import type { CreationLine } from "./creation_line.ts";
 
 /**
  * Passes on the writes that something holds, such as a batcher, an adapter or a call that waits,
@@ -10,16 +11,10 @@ import { ValidationTurns } from "../values/validation_turns.ts";
  */
 export type Holder = (isClosing: boolean) => Promise<unknown>;
 
-/** A call that waits until its stream or cache exists. */
-export interface CreationWaiter {
-  resume(): void;
-  fail(error: unknown): void;
-}
-
 export class AcceptedCalls {
   readonly turns: ValidationTurns = new ValidationTurns();
-  /** The calls that wait for each creation in flight, in call order. */
-  readonly creating: Map<Creation, Set<CreationWaiter>> = new Map();
+  /** The calls that wait for the creations in flight, by stream or cache. */
+  readonly creating: Map<Route, CreationLine> = new Map();
   readonly holders: Set<Holder> = new Set();
   /** The writes of several requests, such as a commit or a change of a schedule. */
   readonly #writes = new Set<Promise<unknown>>();

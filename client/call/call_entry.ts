@@ -6,13 +6,13 @@
 import type { ClientCore } from "../connection/client_core.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import { interruptible } from "../internal/iterators.ts";
-import { checkOptions, type Known } from "../internal/option_names.ts";
+import type { Known } from "../internal/option_names.ts";
 import { snapshot } from "../internal/snapshot.ts";
 import type { Creation, Route } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
 import type { TurnKeys } from "../values/validation_turns.ts";
-import type { CreationWaiter } from "./accepted_calls.ts";
-import { guardedRequest, watchCall, withDeadline } from "./call_guard.ts";
+import { callOptions, guardedRequest, watchCall } from "./call_guard.ts";
+import { CreationLine, type CreationWaiter } from "./creation_line.ts";
 import { timedOut } from "./timed_out.ts";
 
 /** The work of a call. `input` has those of its other arguments that can change. */
@@ -29,10 +29,13 @@ export interface Turn<Checked> {
 export class CallEntry {
   readonly #core: ClientCore;
   readonly #route: Route;
-  readonly #creation: Creation | undefined;
+  readonly #creation: Creation | null | undefined;
 
-  /** The entry of a handle for `route`; it has a `creation` if it has the option `create`. */
-  constructor(core: ClientCore, route: Route, creation?: Creation) {
+  /**
+   * The entry of a handle for `route`; it has a `creation` if it has the option `create`. With
+   * `null`, it waits for no creation, because it passes its calls to another entry.
+   */
+  constructor(core: ClientCore, route: Route, creation?: Creation | null) {
     this.#core = core;
     this.#route = route;
     this.#creation = creation;
@@ -47,7 +50,7 @@ export class CallEntry {
     input?: Input,
   ): Promise<Result> {
     try {
-      const options = snapshot(withDeadline(checkOptions(operation, given, known), operation));
+      const options = snapshot(callOptions(operation, given, known));
       return this.#whenCreated(operation, false, options, run, snapshot(input!));
     } catch (error) {
       return Promise.reject(error);
@@ -63,7 +66,7 @@ export class CallEntry {
     input?: Input,
   ): Promise<Result> {
     try {
-      const options = snapshot(withDeadline(checkOptions(operation, given, known), operation));
+      const options = snapshot(callOptions(operation, given, known));
       const write = (options: Options, input: Input) =>
         this.begin(operation, () => run(options, input));
       return this.#whenCreated(operation, true, options, write, snapshot(input!));
@@ -84,7 +87,7 @@ export class CallEntry {
     input?: Input,
   ): Promise<Result> {
     try {
-      const options = withDeadline(checkOptions(operation, given, known), operation);
+      const options = callOptions(operation, given, known);
       if (this.#isCreated) return run(options, input!);
       return this.#whenCreated(operation, true, snapshot(options), run, snapshot(input!));
     } catch (error) {
@@ -121,7 +124,7 @@ export class CallEntry {
     const isPending = checked instanceof Promise;
     if (isPending) checked.catch(() => {});
     try {
-      const options = withDeadline(checkOptions(operation, given, null), operation);
+      const options = callOptions(operation, given, null);
       const earlier = accepted.turns.before(this.#route, keys);
       if (earlier === null && !isPending && this.#isCreated) return run(options, checked);
       const own = snapshot(options);
@@ -148,11 +151,30 @@ export class CallEntry {
     return this.#core.accepted.write(run);
   }
 
+  /** Like `begin`, but `run` starts only once the earlier such writes on `name` have settled. */
+  alone<Result>(
+    operation: string,
+    name: string,
+    options: CallOptions,
+    run: () => Promise<Result>,
+  ): Promise<Result> {
+    return this.begin(operation, () => {
+      const { turns } = this.#core.accepted;
+      const keys = [`\0${name}`];
+      const earlier = turns.before(this.#route, keys);
+      const result = earlier === null
+        ? run()
+        : guardedRequest(this.#core, operation, options, (guard) => guard.wait(earlier)).then(run);
+      return turns.run(this.#route, keys, result, () => result);
+    });
+  }
+
   /** Whether the stream or cache exists, and no earlier call still waits for it. */
   get #isCreated(): boolean {
     const creation = this.#creation;
-    return creation === undefined ||
-      (creation.isEnsured && !this.#core.accepted.creating.has(creation));
+    if (creation === null) return true;
+    const { creating } = this.#core.accepted;
+    return creation?.isEnsured !== false && (creating.size === 0 || !creating.has(this.#route));
   }
 
   #whenCreated<Options extends CallOptions, Input, Result>(
@@ -165,11 +187,11 @@ export class CallEntry {
     if (this.#isCreated) return run(options, input);
     options.signal?.throwIfAborted();
     const { accepted, hooks } = this.#core;
-    const line = this.#line(this.#creation!);
+    const line = this.#line();
     const release = isWrite ? accepted.hold() : null;
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const leave = (): void => {
-      line.delete(waiter);
+      line.leave(waiter);
       stopWatching?.();
       release?.();
     };
@@ -186,24 +208,14 @@ export class CallEntry {
     const about = { operation, resource: this.#route.resource, retryable: true };
     const expire = () => waiter.fail(timedOut(about, options.timeoutMs!, hooks.status.error));
     const stopWatching = watchCall(options, waiter.fail, expire);
-    line.add(waiter);
+    line.join(waiter, this.#creation ?? null);
     return promise;
   }
 
-  /** The calls that wait for `creation`. The first starts it, and all leave in one task. */
-  #line(creation: Creation): Set<CreationWaiter> {
+  #line(): CreationLine {
     const { creating } = this.#core.accepted;
-    const waiting = creating.get(creation);
-    if (waiting !== undefined) return waiting;
-    const line = new Set<CreationWaiter>();
-    creating.set(creation, line);
-    creation.ensure!().then(() => {
-      creating.delete(creation);
-      for (const waiter of line) waiter.resume();
-    }, (error) => {
-      creating.delete(creation);
-      for (const waiter of line) waiter.fail(error);
-    });
+    const line = creating.get(this.#route) ?? new CreationLine(() => creating.delete(this.#route));
+    creating.set(this.#route, line);
     return line;
   }
 }

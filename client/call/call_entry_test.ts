@@ -50,6 +50,36 @@ test("a call that times out while it waits for the creation is never sent", asyn
   assertEquals([(await late).retryable, ...results.map(({ offset }) => offset)], [true, 0n, 1n]);
 });
 
+test("all handles of a stream keep call order, and only the refused one fails", async () => {
+  const memory = new MemoryBroker({ orders: 1 });
+  await using broker = await ScriptedBroker.start(slowLookups(300, 1), { memory });
+  await using client = await connectTo(broker);
+  const settled = await Promise.allSettled(
+    [{ shards: 1 }, { shards: 2 }, true, false].map((create) =>
+      client.stream("orders", { create }).publish("x")
+    ),
+  );
+  const outcomes = settled.map((each) => "value" in each ? each.value.offset : each.reason.code);
+  assertEquals(outcomes, [0n, "invalid_argument", 1n, 2n]);
+});
+
+test("inherited options and getters count like own members", async () => {
+  await using broker = await ScriptedBroker.start({}, { memory: new MemoryBroker({ orders: 1 }) });
+  await using client = await connectTo(broker);
+  const signal = AbortSignal.abort(new RangeError());
+  class Options {
+    timeoutMs = 1000;
+    get signal() {
+      return signal;
+    }
+  }
+  const inherited = Object.assign(Object.create({ signal }), { timeoutMs: 1000 });
+  for (const options of [inherited, new Options()]) {
+    await assertRejects(() => client.stream("orders").publish("x", options), RangeError);
+    await assertRejects(() => client.stream("orders").read(options), RangeError);
+  }
+});
+
 test("a call that waits uses the values that its arguments had", async () => {
   const payloads: string[] = [];
   const added = on("deno.job_add", (stream, { request_id, jobs }) => {
@@ -73,7 +103,7 @@ test("a call that waits uses the values that its arguments had", async () => {
   assertEquals([...(await cache.getMany(["1", "2"])).values()].map(([byte]) => byte), [1, 2]);
 });
 
-test("a batch of mixed subjects waits for the shard count, however slow its lookup is", async () => {
+test("a batch of mixed subjects waits for the shard count, however slow it is", async () => {
   const memory = new MemoryBroker({ orders: 4 });
   await using broker = await ScriptedBroker.start(slowLookups(5000), { memory });
   await using client = await connectTo(broker);

@@ -5,6 +5,7 @@
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import { asOwnMembers, checkOptions, type Known } from "../internal/option_names.ts";
 import type { StartTimeout } from "../internal/shared_timer.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
@@ -25,13 +26,16 @@ const STARTED_MS = Symbol("startedMs");
 type Timed = CallOptions & { readonly [STARTED_MS]?: number };
 
 /**
- * Options whose `timeoutMs` counts from now, for every wait and request that gets them or a copy of
- * them. Options that have a deadline keep it. @throws {InvalidArgumentError}
+ * The checked options of a call, in a form that can be copied. Their `timeoutMs` counts from now,
+ * for every wait and request that gets them or a copy of them. Options that have a deadline keep
+ * it. @throws {InvalidArgumentError}
  */
-export function withDeadline<Options extends CallOptions>(
-  options: Options,
+export function callOptions<Options extends CallOptions>(
   operation: string,
+  given: Options | undefined,
+  known: NoInfer<Known<Options>> | null,
 ): Options {
+  const options = asOwnMembers(checkOptions(operation, given, known), known);
   if (options.timeoutMs === undefined || STARTED_MS in options) return options;
   checkTimeout(options.timeoutMs, operation);
   return { ...options, [STARTED_MS]: monotonicMs() };

@@ -10,13 +10,12 @@ import type { Values } from "../values/values.ts";
 export class TypedCalls<Data> {
   readonly values: Values<Data>;
   readonly holders: Set<Holder>;
-  /** It has no creation, because the plain handle waits for that. */
   readonly #entry: CallEntry;
 
   constructor(values: Values<Data>, core: ClientCore) {
     this.values = values;
     this.holders = core.accepted.holders;
-    this.#entry = new CallEntry(core, values.route);
+    this.#entry = new CallEntry(core, values.route, null);
   }
 
   /** Encodes and validates `all`, and passes their bytes to `send` in the call's turn. */

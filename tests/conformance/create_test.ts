@@ -67,11 +67,18 @@ Deno.test("a queue's retention is compared until it is configured", async () => 
   const mail = client.queue("mail");
   assertEquals((await mail.settings()).retentionMs, 7 * DAY);
   await refused(add(producer, "mail", DAY), "felix queue update mail", "--retention-ms 86400000");
-  await add(client, "mail", DAY);
+  await refused(add(producer, "mail", DAY), "lacks stream.create or group.manage");
+  await add(producer, "mail", 7 * DAY);
+  // Which of two programs with this token starts first must not matter.
+  const permissions = ["publish", "create"].map((name) => `stream.${name}:stream:t1/default/*`);
+  await using creator = await connectTo(broker, { token: await broker.mintToken(permissions) });
+  await add(creator, "mail", DAY);
+  await creator.queue("mail", { create: { retentionMs: DAY, deadRetentionMs: DAY } }).add(1);
+  assertEquals((await mail.settings()).deadRetentionMs, DAY);
   await add(producer, "mail", DAY);
   await mail.configure({ concurrency: 3 });
   for (const ms of [2 * DAY, null]) await refused(add(producer, "mail", ms), "Ms: 86400000,");
-  assertEquals((await mail.counts()).waiting, 2);
+  assertEquals((await mail.counts()).waiting, 4);
   await mail.configure({ retentionMs: null });
   await add(client, "mail", 2 * DAY);
   assertEquals((await mail.settings()).retentionMs, null);

@@ -59,6 +59,10 @@ testsOnOneBroker("first mistakes", { durable: true }, {
   "a refusal names the type": withWarnings(async (client) => {
     const [queue, stream] = [client.queue("events"), client.stream("events")];
     const ordered = stream.group("g", { ordered: true });
+    class Row {
+      payload = "";
+      ifUnchanged = true;
+    }
     const refused: Record<string, () => unknown> = {
       "read its result with `for await`": () => stream.subscribe(wrong(() => {})),
       "a Date in place of its options": () => queue.add(1, wrong(new Date())),
@@ -71,14 +75,25 @@ testsOnOneBroker("first mistakes", { durable: true }, {
       "did you mean subject?": () => stream.publishBatch([wrong({ payload: "", subjct: "a" })]),
       "takes no delayMs in a record": () =>
         stream.batcher().add(wrong({ payload: "", delayMs: 1 })),
+      "takes no id in a record": () =>
+        stream.publishMany([wrong({ payload: "", offset: 1, id: 1 })]),
+      "takes no ifUnchanged in a record": () => stream.publishBatch([new Row()]),
+      "paused must be true or false": () => queue.configure({ paused: wrong("false") }),
+      "keep must be true or false": () => queue.configure({ keep: wrong(0) }),
+      "backoff has no member type": () =>
+        queue.configure({ backoff: wrong({ baseMs: 1, type: "fixed" }) }),
+      "give only one of them": () => stream.publish("", { subject: "a", recordKey: "b" }),
       "give each record its key": () => stream.publishMany(["a"], wrong({ key: "k" })),
     };
     for (const [text, call] of Object.entries(refused)) {
       await assertRejects(async () => await call(), InvalidArgumentError, text);
     }
     assertEquals((await queue.counts(wrong(false))).waiting, 0);
-    await stream.publish("read");
+    await stream.publish("read", { subject: "a.b" });
+    await stream.publish("read", { recordKey: Uint8Array.of(0xff, 32) });
     await stream.publishBatch((await stream.read()).records);
+    const keys = (await stream.read()).records.map(({ recordKey }) => recordKey);
+    assertEquals(keys.slice(2), keys.slice(0, 2));
   }),
 
   "what could never work is refused": withWarnings(async (client) => {

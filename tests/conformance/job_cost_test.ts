@@ -48,7 +48,7 @@ testInMemory("a write of dependencies that exceeds a limit stores none of them",
   const refused = {
     "a table's name": { table: "t".repeat(257) },
     "change at most": { changes: Array(JOB_LIMITS.batch + 1).fill(CHILD) },
-    "id is too long": { changes: [CHILD, { ...CHILD, id: "x".repeat(65_536) }] },
+    "id has more than 65535 characters": { changes: [CHILD, { ...CHILD, id: "x".repeat(65_536) }] },
     "value has at most": { changes: [CHILD, { ...CHILD, value }] },
     "no such job": { offset: 1n },
   };

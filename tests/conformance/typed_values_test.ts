@@ -190,7 +190,6 @@ Deno.test("what JSON would empty is refused wherever a value is written", async 
   await refused(() => cache.getOrSet("k", () => data));
   assertEquals([(await client.stream("events").read()).records, await cache.get("k")], [[], null]);
   await using _worker = queue.work(async (job) => {
-    await refused(() => job.progress(data));
     await refused(() => job.children("c", queue, [data]));
     await refused(() => job.restart(data));
   });
@@ -350,7 +349,7 @@ testInMemory("adds that share a key keep their order, and others do not wait", a
   assertEquals(records.map((record) => record.json()), [5, 6, 1, 2, 3, 4]);
 });
 
-Deno.test("a validation that does not end times out, and no job of its key overtakes it", async () => {
+Deno.test("an endless validation times out, and no job of its key overtakes it", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const { promise, resolve } = Promise.withResolvers<boolean>();
@@ -367,6 +366,32 @@ Deno.test("a validation that does not end times out, and no job of its key overt
   await queue.add(4, { key: "k" });
   const { records } = await client.stream("events").read();
   assertEquals(records.map((record) => record.json()), [1, 2, 3, 4]);
+});
+
+Deno.test("a slow validation keeps the order of the calls on one id or schedule", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events", { schema: slowSchema });
+  const [same, rule] = [{ id: "a", replace: true }, { everyMs: 3_600_000 }];
+  const calls = [200, 0].flatMap((n) => [queue.add({ n }, same), queue.schedule("s", rule, { n })]);
+  await Promise.all([...calls, queue.schedule("t", rule, { n: 200 }), queue.unschedule("t")]);
+  assertEquals((await queue.job("a").info())?.data, { n: 0 });
+  assertEquals((await queue.schedules()).map(({ name, data }) => [name, data]), [["s", { n: 0 }]]);
+});
+
+Deno.test("progress that cannot be stored is logged, and its job runs once", async () => {
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker, { logger });
+  const queue = client.queue("events");
+  await using _worker = queue.work(async (job) => {
+    for (const value of [0.5, NaN, new Set(), "x".repeat(5000)]) await job.progress(value);
+    return job.attempts;
+  });
+  const job = await queue.add(0, { attempts: 1 });
+  assertEquals([await job.result(), (await job.info())?.progress], [1, 0.5]);
+  assertMatch(warnings.join(), /progress was not stored/);
 });
 
 Deno.test("workers start no job while close waits for a validation", async () => {

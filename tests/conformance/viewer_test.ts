@@ -65,7 +65,7 @@ Deno.test("group.read can be limited to one group, and stream.read shows no grou
   await assertRejects(() => reader.group("events", "other").describe(), AuthError, lacks);
 });
 
-Deno.test("a token for one group learns which shards are served, before the group exists", async () => {
+Deno.test("a token for one group learns the served shards before the group exists", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using connection = await RawConnection.connect(broker);
   const shardsFor = async (permission: string) => {

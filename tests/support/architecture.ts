@@ -103,12 +103,13 @@ const ENTRY_PARTS = ["broker/dev/", "cli/", "raft/command/"];
 /** The modules of `@felix/client/testing`, which `testing.ts` joins into one entry point. */
 const TESTING_PARTS = ["cli/test_broker.ts", "client/jobs/test_job/"];
 
-/** Files that may import package internals, because they assemble servers in one process. */
+/** Files that may import package internals, to assemble or inspect servers in one process. */
 const SIMULATED_SERVERS = [
   "tests/simulation/cluster/broker.ts",
   "tests/simulation/cluster/control_plane.ts",
   "tests/simulation/maintenance/calls/http.ts",
   "tests/support/memory_broker.ts",
+  "tests/support/request_tables.ts",
 ];
 
 /** Entry points by name, as `@felix/wire` or `@felix/broker/config`, from each `deno.json`. */

@@ -1,16 +1,22 @@
 // Generates the tables of requests in docs/limits.md from the limits that the servers enforce.
 
+import {
+  MAX_HEADERS,
+  MAX_LIST_LENGTH,
+  MAX_REQUEST_VALUES,
+  MAX_TEXT_LENGTH,
+  MEMBER_LIMITS,
+} from "@felix/wire/internal";
 import { MAX_ITEMS, MAX_STRING_LENGTH } from "@felix/service/internal";
 import { MAX_RECORD_BYTES } from "@felix/wire";
-import { MAX_HEADERS } from "@felix/wire/internal";
 import { assertEquals } from "@std/assert";
-import { openApiDocument } from "../../broker/gateway/openapi.ts";
-import { MAX_REQUEST_ELEMENTS } from "../../broker/kafka/protocol/messages/codec.ts";
-import { MAX_STRING_BYTES } from "../../broker/kafka/protocol/messages/reader.ts";
-import { TestApi } from "../../controlplane/api/testing/api_fixture.ts";
-import { MAX_REQUEST_VALUES } from "../../wire/json/json_decode.ts";
-import { MAX_LIST_LENGTH, MAX_TEXT_LENGTH, MEMBER_LIMITS } from "../../wire/request_limits.ts";
 import { bodyMembers, type Member } from "./request_members.ts";
+import {
+  MAX_REQUEST_ELEMENTS,
+  MAX_STRING_BYTES,
+  openApiDocument,
+  TestApi,
+} from "./request_tables.ts";
 
 type Row = readonly [what: string, limit: string];
 
@@ -31,7 +37,8 @@ function bodyRows(members: Member[]): Row[] {
     const name = path.split(".").at(-1)!;
     const plain = name.replace(/\[\]|{}/g, "");
     if (plain === "") return "records or jobs of an array";
-    return kind === "text" && plain !== name ? `each of \`${plain}\`` : `\`${plain}\``;
+    if (kind !== "text") return `items of \`${plain}\``;
+    return plain !== name ? `each of \`${plain}\`` : `\`${plain}\``;
   };
   const groups = Map.groupBy(stated, ({ kind, max }) => sizeOf(kind, max!));
   return [

@@ -1,14 +1,10 @@
 // Every member of every request has a limit, which holds at its value and refuses what is beyond.
 
+import { excessOf, MEMBER_LIMITS } from "@felix/wire/internal";
 import { decodeMessage } from "@felix/wire";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { openApiDocument } from "../../broker/gateway/openapi.ts";
-import { Problem } from "../../broker/gateway/problem.ts";
-import { bodyOf } from "../../broker/gateway/route.ts";
-import { ROUTES } from "../../broker/gateway/routes/all.ts";
-import { APIS } from "../../broker/kafka/protocol/messages/apis.ts";
-import { excessOf, MEMBER_LIMITS } from "../../wire/request_limits.ts";
 import { bodyMembers, type Member, nativeMembers } from "./request_members.ts";
+import { APIS, bodyOf, openApiDocument, Problem, ROUTES } from "./request_tables.ts";
 
 const bytesOf = (json: unknown) => new TextEncoder().encode(JSON.stringify(json));
 const nameOf = ({ path }: Member) => path.split(".").at(-1)!.replace("[]", "");

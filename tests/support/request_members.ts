@@ -1,12 +1,9 @@
 // The members of requests that have a size, found by walking the schemas of the native protocol and
 // the OpenAPI documents. The tests of the limits and the page of limits all use these lists.
 
+import { type JsonMember, type JsonShape, limitOf, SCHEMAS } from "@felix/wire/internal";
 import { MAX_ITEMS, MAX_STRING_LENGTH } from "@felix/service/internal";
-import { REQUESTS } from "../../broker/server/request_table.ts";
-import { sessionHandlerOf } from "../../broker/server/session_requests.ts";
-import { limitOf } from "../../wire/request_limits.ts";
-import type { JsonMember, JsonShape } from "../../wire/schemas/json_schema.ts";
-import { SCHEMAS } from "../../wire/schemas/schemas.ts";
+import { REQUESTS, sessionHandlerOf } from "./request_tables.ts";
 
 /** One member of one request. */
 export interface Member {

@@ -71,6 +71,9 @@ export function changeOfCreate(
   const mayManage = grants.allowsGroup("group.manage", path, request.group);
   const mayUse = mayManage || grants.allows("stream.publish", `stream:${path}`) ||
     grants.allowsGroup("group.consume", path, request.group);
+  // Such a token would have chosen the value, had its program been the first to start.
+  const mayChoose = mayUse && isAsCreated && jobRetention !== undefined &&
+    grants.allows("stream.create", `stream:${path}`);
   const current = {
     retention_ms: stored.retention_ms ?? (stored.keeps_finished ? 0 : undefined),
     dead_retention_ms: stored.dead_retention_ms,
@@ -98,8 +101,12 @@ export function changeOfCreate(
       throw differs(request, setting, 0);
     }
     const mayTrim = grants.allows("stream.trim", `stream:${path}`);
-    if (mayManage && (mayTrim || !removesRecords)) change[name] = ms;
-    else if (isAsCreated) throw differs(request, setting, defaultMs);
+    if ((mayChoose && createdMs === undefined) || (mayManage && (mayTrim || !removesRecords))) {
+      change[name] = ms;
+    } else if (isAsCreated && ms !== defaultMs) {
+      const needed = `stream.create or group.manage${removesRecords ? " with stream.trim" : ""}`;
+      throw differs(request, setting, defaultMs, `, and its token lacks ${needed}`);
+    }
   }
   if (Object.keys(change).length === 0) return null;
   // What an earlier release has stored may have been configured, so it is never compared.
@@ -116,11 +123,12 @@ function differs(
   request: QueueCreateMessage,
   { name, option, flag }: typeof RETENTIONS[number],
   foundMs: number,
+  lack = "",
 ): GroupRefused {
   const { tenant_id: tenant, namespace, stream, group } = request;
   const flags = { tenant, namespace, group, [flag]: request[name] };
   const message = `queue ${namespace}/${stream} was created with ${option}: ${foundMs || null}, ` +
-    `but create asks for ${request[name] || null}. To change it, call configure, or run ` +
+    `but create asks for ${request[name] || null}${lack}. To change it, call configure, or run ` +
     `\`${offeredCommand(["queue", "update", stream, flags])}\``;
   return new GroupRefused("invalid_request", "fatal", message, "settings_differ");
 }

@@ -5,7 +5,6 @@
 import { MAX_RECORD_BYTES } from "@felix/wire";
 import { assert, assertEquals, assertLess, assertRejects } from "@std/assert";
 import fc from "fast-check";
-import { openApiDocument } from "../../../broker/gateway/openapi.ts";
 import { concat, frame, json, publishBody, readJson, uint } from "../../conformance/frames.ts";
 import { RawConnection } from "../../conformance/raw_client.ts";
 import { apiOf, callerOf } from "../../http/api.ts";
@@ -16,6 +15,7 @@ import { bodyMembers, type Member, nativeMembers } from "../../support/request_m
 import { TEST_SEED } from "../../support/seed.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { LocalControlPlane } from "../local_control_plane.ts";
+import { openApiDocument } from "../../support/request_tables.ts";
 
 const env = { DENO_V8_FLAGS: "--max-old-space-size=256", FELIX_WEB_PLAINTEXT: "true" };
 /** Whatever its limit, a member must fit into a frame to be looked at. */
