@@ -61,3 +61,10 @@ Deno.test("a current context that does not exist is reported", () => {
   const contexts = readContexts('current = "shpo"\n');
   assertThrows(() => chosenContext(contexts, null), InvalidArgumentError, "context shpo");
 });
+
+Deno.test("no error shows a token that was pasted in place of a key", () => {
+  for (const text of ['"eyJh.SECRET" = 1', "[contexts.a]\neyJhSECRET = true"]) {
+    const { message } = assertThrows(() => readContexts(text), Error, "unknown key");
+    assertEquals(message.includes("SECRET"), false, message);
+  }
+});

@@ -64,6 +64,7 @@ Deno.test("a question before a deletion names the cluster and the namespace", as
     "stream trim a 1": "127.0.0.1:1, namespace t1/default",
     "stream delete a -n staging": "http://127.0.0.1:2, namespace t1/staging",
     "shard abandon t2/other/a/0": "http://127.0.0.1:2, namespace t2/other",
+    "tenant delete a": "http://127.0.0.1:2, tenant a",
     "namespace delete a": "http://127.0.0.1:2, tenant t1",
   };
   for (const [line, place] of Object.entries(places)) {

@@ -11,6 +11,7 @@ import { readDevelopment, tokenInFile } from "./token/development_file.ts";
 import type { Development } from "./token/development_file.ts";
 import { InvalidArgumentError } from "./errors/classes.ts";
 import { parseFlatYaml } from "./config/flat_yaml.ts";
+import { shown } from "./config/shown.ts";
 import type { ConnectOptions } from "./config/options.ts";
 import { unsupported } from "./runtime/browser_fetch.ts";
 import { environmentVariable, IS_BROWSER, readTextFileSync } from "./runtime/runtime.ts";
@@ -105,7 +106,9 @@ class Source {
     if (text === undefined) return undefined;
     const value = /^\d+$/.test(text) ? Number(text) : NaN;
     if (!Number.isSafeInteger(value) || value < least) {
-      refuse(`${name} must be a whole number of at least ${least}, not ${JSON.stringify(text)}`);
+      refuse(
+        `${name} must be a whole number of at least ${least}, not ${this.#quoted(name, text)}`,
+      );
     }
     return value;
   }
@@ -115,10 +118,15 @@ class Source {
     if (text === undefined) return undefined;
     if (!Object.hasOwn(words, text)) {
       refuse(
-        `${name} must be one of ${Object.keys(words).join(", ")}, not ${JSON.stringify(text)}`,
+        `${name} must be one of ${Object.keys(words).join(", ")}, not ${this.#quoted(name, text)}`,
       );
     }
     return words[text];
+  }
+
+  #quoted(name: Variable, text: string): string {
+    const isFromFile = this.#file.get(SETTINGS[name] ?? "") === text;
+    return isFromFile ? shown(text) : JSON.stringify(text);
   }
 }
 
@@ -126,7 +134,7 @@ function readFile(path: string): Map<string, string> {
   const values = parseFlatYaml(readTextFileSync(path));
   const known: ReadonlySet<string | null> = new Set(Object.values(SETTINGS));
   for (const key of values.keys()) {
-    if (!known.has(key)) refuse(`unknown key in ${path}: ${key}`);
+    if (!known.has(key)) refuse(`unknown key in ${path}: ${shown(key)}`);
   }
   return values;
 }

@@ -124,3 +124,13 @@ Deno.test("any YAML form of a value is read, and an error quotes nothing of the 
     assertEquals(message.includes("secret"), false);
   }
 });
+
+Deno.test("no error shows a token that was pasted into the configuration file", async () => {
+  const token = "eyJh.SECRET.sig";
+  for (const text of [`event_conn_pool: 2\n  ${token}\n`, `{a:${token}}`, `${token}: [1]`]) {
+    const { message } = await assertRejects(() => configWithFile(text), InvalidArgumentError);
+    assertEquals(message.includes("SECRET"), false, message);
+  }
+  const lastLine = "event_conn_pool: 2\ncache_conn_pool:2\n";
+  assertThrows(() => parseFlatYaml(lastLine), InvalidArgumentError, "line 2");
+});

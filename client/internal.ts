@@ -34,6 +34,7 @@ export type { FelixGroup } from "./groups/group_handle.ts";
 export { settingsIn } from "./groups/group_settings.ts";
 export { formatAddress, parseAddresses, parseAdvertisedAddress } from "./internal/address.ts";
 export { fromJson, fromUtf8, toBytes } from "./internal/bytes.ts";
+export { shown } from "./config/shown.ts";
 export { didYouMean } from "./internal/nearest.ts";
 export { FALLBACK_BACKOFF } from "./jobs/job_worker.ts";
 export { JOB_STATES } from "./jobs/queue_handle.ts";

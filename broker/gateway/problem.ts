@@ -54,7 +54,7 @@ const HINTS: Readonly<Record<string, string>> = {
 };
 
 /** The client's advice for a missing stream or cache, which does not apply over HTTP. */
-const CLIENT_HINT = /; create it with `felix \w+ create`, or with \{ create: true \}.*/;
+const CLIENT_HINT = /; create it with `felix \w+ create .*/;
 
 /** An error that the gateway itself raises, as opposed to one from a broker. */
 export class Problem extends Error {

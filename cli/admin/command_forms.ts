@@ -49,10 +49,10 @@ export async function adminClient(call: Call, isOpen = false): Promise<AdminClie
   return new AdminClient({ ...await adminOptions(call, isOpen), onWarning });
 }
 
-/** A namespace; the tenant and the name default to the call's. */
+/** A namespace; the tenant and the name default to the call's. `null` is a whole tenant. */
 interface Within {
   readonly tenant?: string;
-  readonly namespace?: string;
+  readonly namespace?: string | null;
 }
 
 /** Like `Call.confirm`, but first names the control plane, and the tenant or namespace. */
@@ -63,7 +63,9 @@ export async function confirmOnCluster(
 ): Promise<void> {
   if (call.flags.has("yes")) return;
   const options = await adminOptions(call, false);
-  const namespace = within && (within.namespace ?? options.namespace ?? "default");
+  const namespace = within?.namespace === null
+    ? undefined
+    : within && (within.namespace ?? options.namespace ?? "default");
   const place = placeText(String(options.url), within?.tenant ?? options.tenant, namespace);
   call.confirm(`${place}: ${question}`);
 }

@@ -46,6 +46,7 @@ const TENANT_COMMANDS: readonly Command[] = [
     summary: "delete a tenant and everything in it",
     examples: ["tenant delete acme --yes"],
     question: ({ args }) => `Delete the tenant ${args[0]} and everything in it?`,
+    within: ({ args }) => ({ tenant: args[0]!, namespace: null }),
     done: "deleted",
     run: (admin, { args }) => admin.tenants.delete(args[0]!),
   }),

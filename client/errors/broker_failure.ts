@@ -78,10 +78,8 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
       return new AuthError(refusal.code, init);
     case "not_found": {
       const kind = /^(stream|cache)(?: scope)? not found/.exec(refusal.message)?.[1];
-      return new NotFoundError({
-        ...init,
-        message: init.message + (kind ? howToCreate(kind) : ""),
-      });
+      const advice = kind ? howToCreate(kind, context.resource) : "";
+      return new NotFoundError({ ...init, message: init.message + advice });
     }
     case "shard_unavailable":
       return new ShardUnavailableError(init);
@@ -107,10 +105,10 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
 }
 
 /** The end of the message for a stream or cache that does not exist. */
-export function howToCreate(kind: string): string {
-  return `; create it with \`${
-    offeredCommand([kind, "create"])
-  }\`, or with { create: true } in the client, ` +
+export function howToCreate(kind: string, resource = "NAMESPACE/NAME"): string {
+  const [namespace, name = "NAME"] = resource.split("/");
+  const command = offeredCommand([kind, "create", name, { namespace }]);
+  return `; create it with \`${command}\`, or with { create: true } in the client, ` +
     "which creates each name only once; on a standalone broker, list it in the catalog file";
 }
 

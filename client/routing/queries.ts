@@ -245,7 +245,7 @@ function notFound(
 ): NotFoundError {
   // A broker gives the same answer for a name that the token may not see.
   const causes = `${kind} not found: ${context.resource}, or the token has no permission for it`;
-  const message = causes + howToCreate(kind);
+  const message = causes + howToCreate(kind, context.resource);
   return new NotFoundError({ message, ...context, retryable: true });
 }
 

@@ -115,8 +115,9 @@ function consistencyFindings({ streams, caches }: PlacementInput): Observation[]
   return [{
     code: "leader_consistency",
     problem: `with leader consistency, a failover can lose acknowledged writes: ${listed(names)}`,
-    advice: "unless you chose that, run felix stream update NAME --consistency quorum, or the " +
-      "same with cache update; felix stream list and felix cache list show each consistency",
+    advice: "unless you chose that, run felix stream update NAME --namespace NAMESPACE " +
+      "--consistency quorum, or the same with cache update; felix stream list and " +
+      "felix cache list show each consistency",
   }];
 }
 

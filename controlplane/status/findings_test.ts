@@ -214,7 +214,7 @@ Deno.test("one replica on three machines is a warning that names the update", ()
   const [finding, ...others] = withSingles(["a", "b", "c"]);
   assertEquals([finding?.code, finding?.severity, others], ["single_replica", "warning", []]);
   assertMatch(finding!.problem, /2 shards of t1\/ns\/audit, t1\/ns\/hits$/);
-  assertMatch(finding!.advice, /felix stream update NAME --replication-factor 3/);
+  assertMatch(finding!.advice, /felix stream update NAME --namespace NAMESPACE --repl/);
 });
 
 Deno.test("one replica in a cluster that does not replicate names the fleet feature", async () => {

@@ -12,8 +12,8 @@ import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 /** Maximum number of shards whose remedy is shown. */
 const MAX_REMEDIES = 10;
 const LACKING = "felix placement replication --lacking";
-const RAISE = "run felix stream update NAME --replication-factor 3 --consistency quorum, or the " +
-  "same with cache update; to list them";
+const RAISE = "run felix stream update NAME --namespace NAMESPACE --replication-factor 3 " +
+  "--consistency quorum, or the same with cache update; to list them";
 const DURING_MOVES = {
   advice: "shards are moving, and each move causes this briefly; to suspend moves and repairs",
   command: "felix placement pause",

@@ -96,6 +96,26 @@ testsOnOneBroker("first mistakes", { durable: true }, {
     assertEquals(keys.slice(2), keys.slice(0, 2));
   }),
 
+  "a record with too many headers fails alone": withWarnings(async (client) => {
+    const stream = client.stream("events");
+    const headers = Array.from({ length: 1025 }, (_, at) => [`h${at}`, ""] as const);
+    const [batcher, producer] = [stream.batcher(), await stream.producer()];
+    const settled = await Promise.allSettled([{}, { headers }, {}].flatMap((fields) => [
+      batcher.add({ payload: "", ...fields }),
+      producer.publish("", fields),
+      stream.publish("", { ...fields, ack: "none" }),
+    ]));
+    const codes = settled.map((each) => "reason" in each ? each.reason.code : "");
+    assertEquals(codes.join(), ",,,limit_exceeded,limit_exceeded,limit_exceeded,,,");
+  }),
+
+  "the command for a missing stream has its name and namespace": withWarnings(async (client) => {
+    for (const call of [() => client.stream("a").publish(""), () => client.queue("a").add(1)]) {
+      const { message } = await assertRejects(call, NotFoundError);
+      assertMatch(message, /`felix stream create a --namespace \S+`/);
+    }
+  }),
+
   "what could never work is refused": withWarnings(async (client) => {
     const address = wrong("localhost:5000");
     await assertRejects(() => connect(address), InvalidArgumentError, "not a string");

@@ -61,7 +61,7 @@ export function settingsGone(group: string): GroupRefused {
 export function overtaken(group: string, offset: number, base: number): GroupRefused {
   const message = `the ordered group ${group} needs offset ${offset}, but the oldest is ${base}: ` +
     "seek the group to continue without the removed records; to make retention wait for it, " +
-    "run `felix queue update STREAM --group GROUP --keep true`";
+    "run `felix queue update STREAM --namespace NAMESPACE --group GROUP --keep true`";
   return new GroupRefused("invalid_request", "fatal", message, "cursor_too_old");
 }
 
