@@ -150,15 +150,14 @@ const PATCH: Known<StreamPatch> = {
   replicationFactor: true,
   retention: { maxAgeSeconds: true, maxSizeBytes: true },
 };
+/** An update may repeat these. The server refuses another value, and says why. */
+const FIXED = { kind: true, shards: true, region: true, cleanupPolicy: true } as const;
 const SPEC: Known<StreamSpec> = {
   ...PATCH,
+  ...FIXED,
   name: true,
   namespace: true,
-  kind: true,
-  shards: true,
-  region: true,
   keyMapping: true,
-  cleanupPolicy: true,
 };
 const COMPARED = {
   kind: "stream",
@@ -197,7 +196,7 @@ export function streamsOver(rest: Rest, space: string): Streams {
     create,
     ensure: (spec) => ensured(spec, COMPARED, create, () => get(spec.name, spec.namespace)),
     async update(name, patch) {
-      checkOptions("streams.update", patch, PATCH);
+      checkOptions("streams.update", patch, { ...PATCH, ...FIXED });
       // The API replaces both retention limits, so fill in the one that the patch omits.
       const retention = patch.retention && { ...(await get(name)).retention, ...patch.retention };
       return whole(

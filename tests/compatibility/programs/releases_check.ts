@@ -129,6 +129,11 @@ for (const hasOwnClient of [true, false]) {
         .filter((each) => !(each.isInClient && hasOwnClient))
         .map((each) => each.test);
       const failed = names.map((name) => expected.find((end) => name.endsWith(end)) ?? name);
+      // A whole run takes half an hour, and Deno shows errors only at its end.
+      const surprises = new Set(failed).symmetricDifference(new Set(expected));
+      for (const name of surprises) {
+        print(`${expected.includes(name) ? "passes" : "fails"}: ${name}`);
+      }
       assertEquals(failed.sort(), expected.sort(), errors);
     });
 
