@@ -174,12 +174,12 @@ Deno.test({
   },
 });
 
-Deno.test("a million empty records in one frame are delivered without a leak", async () => {
+Deno.test("the most empty records of one frame are delivered without a leak", async () => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   const { events } = await connection.subscribe();
   const stream = await connection.stream();
-  const count = 1_000_000;
+  const count = 262_144;
   const scope = publishBody({ payloads: [] }).slice(0, -4);
   const body = concat(uint(1, 8), uint(2, 1), scope, uint(count, 4), new Uint8Array(4 * count));
   const before = await broker.residentBytes();

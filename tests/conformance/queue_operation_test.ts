@@ -217,7 +217,8 @@ testWithPermissions("felix shows steps and parked jobs, and cancels an active jo
     await job.step("load", () => ({ rows: 2 }));
     await job.progress({ done: 1 });
     await job.log("loaded");
-    await job.step("mail", () => Promise.reject(new Error("bounced"))).catch(() => {});
+    await job.step("mail", () => Promise.reject(new Error("bounced")), { attempts: 1 })
+      .catch(() => {});
     const wait = { timeoutMs: 3_600_000 };
     await Promise.all([job.children("parts", parts, [1, 2]), job.waitFor("approval", wait)]);
   });

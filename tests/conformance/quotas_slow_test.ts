@@ -246,7 +246,7 @@ for (const limit of ["1", "3"]) {
 }
 
 Deno.test("quotas: a client at its connection limit shares its open connections", async () => {
-  await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "3" });
+  await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "2" });
   await using client = await connectTo(broker);
   const [events, cache] = [client.stream("events"), client.cache("sessions")];
   await Promise.all([events.publish("x"), cache.put("k", "x"), events.subscribe()]);
