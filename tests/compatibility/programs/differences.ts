@@ -34,6 +34,8 @@ export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\bBatch(GroupHandle)\b(?=.* from "@felix)/g, "$1 as $&"],
   [/\bWorkflowJob\b(?=.* from "@felix)/g, "HandlerJob as $&"],
   [/(?<=job\.step\("default", )\(now: number = 5\) => now \+ 1000/g, "() => 1005"],
+  // Without `roundRobin`, the client needs one connection fewer.
+  [/(?<=MAX_CONNECTIONS: ")3(?=" \}\);\n.*"roundRobin")/g, "2"],
   [/, \{ pools: \{ publish: \{ sharding: "roundRobin" \} \} \}/g, ""],
   [/(?<=mirror run .*)--cut-over/g, "--once"],
   // The stream of the Socket.IO adapter needs a retention.
@@ -143,6 +145,7 @@ export const DIFFERENCES: readonly Difference[] = [
     "a retry skips stored steps, and repeats the one that failed",
     "draining or discarding a parent cancels its children",
     "a failed attempt ends only after its running steps are stored",
+    "felix shows steps and parked jobs, and cancels an active job",
   ].map((test) => ({
     test,
     isInClient: true as const,
@@ -159,7 +162,6 @@ export const DIFFERENCES: readonly Difference[] = [
     "invalid arguments are refused, and unknown options reported",
     "a condition in a record causes a warning",
     "publishMany skips each duplicate, only with dedupeMs",
-    "a validation that does not end fails no later add, and loses its turn",
     "an import accepts a byte order mark, CRLF and blank lines",
     "--since says how it has read a time of another form",
     "an import names the members that it ignores, and the formats that it refuses",
@@ -204,5 +206,18 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "one command promotes several mirrors, and one that fails stops no other",
     isInClient: true,
     why: "Its fake of the command has no addresses, which the question now names.",
+  },
+  {
+    test: "every request is served to exactly the tokens that the guide names",
+    why: "The release's guide has no rows for the requests that are new.",
+  },
+  {
+    test: "a million empty records in one frame are delivered without a leak",
+    why: "A batch has at most 262,144 records; send smaller ones.",
+  },
+  {
+    test: "a write of dependencies that exceeds a limit stores none of them",
+    isInClient: true,
+    why: "It expects the former wording of the refusal of a long id.",
   },
 ];

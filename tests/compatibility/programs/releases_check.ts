@@ -56,6 +56,9 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
     return await dropTestsOfRemovedNames(tree);
   }
   await turnOffSanitizers(tree);
+  // This test edits a copy of the adapter, which must be of the same release as the client.
+  const mutants = "tests/interop/bullmq/generated_test.ts";
+  await run(tree, `sed -i 's#"client/adapters/#"release/client/adapters/#' ${mutants}`);
   const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);
 }
