@@ -39,6 +39,14 @@ async function createStream(tab: ConsoleTab, name: string, shards = "1"): Promis
   await tab.act("Create stream", "felix stream create", { fields: { Name: name, Shards: shards } });
 }
 
+async function createQueue({ tab, client }: Setting): Promise<void> {
+  await tab.go("queues");
+  await tab.act("Create queue", "felix queue create invoices", { fields: { Name: "invoices" } });
+  await tab.sees("invoices");
+  const { retentionMs } = await client.queue("invoices").settings();
+  assertEquals(retentionMs, 7 * 86_400_000);
+}
+
 async function jobPage({ tab, client }: Setting): Promise<void> {
   await createStream(tab, "reports");
   const [queue, parts] = [client.queue<object>("reports"), client.queue<number>("wide")];
@@ -382,6 +390,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
     "a viewer sees no button that changes anything": viewer,
     "a queue's tabs fit at 1280 px, and count its completed jobs": queueTabs,
     "a blocked group is in the overview, and shows its last error and age": blockedGroup,
+    "a queue is created, and removes finished jobs after seven days": createQueue,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, browser, tab }));
