@@ -8,14 +8,20 @@ import fc from "fast-check";
 import { concat, frame, json, publishBody, readJson, uint } from "../../conformance/frames.ts";
 import { RawConnection } from "../../conformance/raw_client.ts";
 import { apiOf, callerOf } from "../../http/api.ts";
+import { KafkaClient, KafkaClosed } from "../../kafka/client.ts";
 import { connectTo } from "../../support/dev_client.ts";
 import { sleep } from "../../support/poll.ts";
 import { print } from "../../support/print.ts";
 import { bodyMembers, type Member, nativeMembers } from "../../support/request_members.ts";
+import {
+  APIS,
+  MAX_REQUEST_ELEMENTS,
+  MAX_STRING_BYTES,
+  openApiDocument,
+} from "../../support/request_tables.ts";
 import { TEST_SEED } from "../../support/seed.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { LocalControlPlane } from "../local_control_plane.ts";
-import { openApiDocument } from "../../support/request_tables.ts";
 
 const env = { DENO_V8_FLAGS: "--max-old-space-size=256", FELIX_WEB_PLAINTEXT: "true" };
 /** Whatever its limit, a member must fit into a frame to be looked at. */
@@ -130,6 +136,58 @@ Deno.test("the largest requests to a control plane harm no other client", async 
       const line = request.replace("/v1/", "").replace("{tenant}", "t1").replaceAll(/{\w+}/g, "a");
       const { status } = await api(line, build(size));
       assert(status < 500 && (!isBeyond || size < wanted || status >= 400), `${trial}: ${status}`);
+    }
+  });
+});
+
+type KafkaField = (typeof APIS)[number]["request"][number];
+
+/** The arrays and strings among `fields` in `version`. Each builds the body of its request. */
+function kafkaMembers(request: string, fields: readonly KafkaField[], version: number): Member[] {
+  return fields.filter((each) => each.minVersion <= version && version <= each.maxVersion)
+    .flatMap(({ name, type, isArray }): Member[] => {
+      const within = (value: unknown) => ({ [name]: isArray ? [value] : value });
+      const inner = typeof type === "string" ? [] : kafkaMembers(request, type, version);
+      const members = inner.map((each) => {
+        const build = (size: number) => within(each.build(size));
+        return { ...each, path: `${name}.${each.path}`, build };
+      });
+      const own = { request, path: name, isDefault: true };
+      if (type === "string") {
+        const build = (size: number) => within("x".repeat(size));
+        members.push({ ...own, kind: "text", max: MAX_STRING_BYTES, build });
+      }
+      if (isArray) {
+        const elements: Record<string, unknown> = { string: "x", uuid: new Uint8Array(16) };
+        const element = typeof type === "string" ? elements[type] ?? 0 : {};
+        const build = (size: number) => ({ [name]: Array(size).fill(element) });
+        // The arrays around this one count too.
+        members.push({ ...own, kind: "list", max: MAX_REQUEST_ELEMENTS - 3, build });
+      }
+      return members;
+    });
+}
+
+Deno.test("the largest Kafka requests harm no other client", async () => {
+  const listening = { ...env, FELIX_KAFKA_LISTEN: "127.0.0.1:0" };
+  await using broker = await DevBroker.start({ durable: true, env: listening });
+  const members = APIS.flatMap(({ name, request, maxVersion }) =>
+    kafkaMembers(name, request, maxVersion)
+  );
+  await besideClient(broker, async (note) => {
+    for await (const [{ request, path, kind, build }, size, isBeyond] of trials(members)) {
+      // No client can encode a longer string.
+      if (isBeyond && kind === "text") continue;
+      const trial = `${request} ${path} of ${size}`;
+      note(trial);
+      await using client = await KafkaClient.connect(broker.kafka, broker.ca);
+      await client.login("t1", broker.token);
+      const body = { acks: 1, ...build(size) };
+      const isClosed = await client.ask(request as never, body as never).then(
+        () => false,
+        (error) => error instanceof KafkaClosed || Promise.reject(error),
+      );
+      assert(isClosed || !isBeyond, trial);
     }
   });
 });
