@@ -119,7 +119,7 @@ async function needsPermission(site: Site, row: Row): Promise<void> {
 }
 
 function ownerOfSubjects(site: Site, { name }: Row): Promise<User> {
-  return userOf(site, [`stream.subscribe,stream.publish:${name}/ada.*`]);
+  return userOf(site, [`stream.subscribe,stream.publish:${name}/ada.>`]);
 }
 
 async function staysWithinSubjects(site: Site, row: Row): Promise<void> {
