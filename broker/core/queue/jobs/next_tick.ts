@@ -6,6 +6,8 @@ import type { JobEnvironment } from "../shared/job_environment.ts";
 
 /** A stored time that lies further ahead than this is from a clock that has been set back. */
 export const MAX_SKEW_MS = 60_000;
+/** Beyond this, the present clock is the likelier to be wrong, as after a reset to 1970 or 2000. */
+const MAX_CORRECTION_MS = 20 * 365 * 86_400_000;
 
 /**
  * Returns a schedule's first tick after `afterMs`, or `NEVER_MS` if the schedule has ended. `fired`
@@ -31,7 +33,7 @@ export function correctedTick(
   { rule, lastMs, nextMs, fired }: Schedule,
   nowMs: number,
 ): number | null {
-  if (nextMs === NEVER_MS || nextMs <= nowMs + MAX_SKEW_MS) return null;
+  if (nextMs <= nowMs + MAX_SKEW_MS || nextMs > nowMs + MAX_CORRECTION_MS) return null;
   const tickAfter = (afterMs: number): number => nextTickOf(jobs, rule, afterMs, fired?.count ?? 0);
   const comingMs = tickAfter(nowMs);
   if (comingMs >= nextMs) return null;
