@@ -42,7 +42,7 @@ export async function socketIoAdapter<Adapter extends object>(
   options: SocketIoAdapterOptions = {},
 ): Promise<(namespace: object) => Adapter> {
   const { sessions, onError = warn } = options;
-  await checkRetention(stream, onError);
+  await checkRetention(stream);
   const hub = new Hub(stream, sessions, (error) => microtask(() => onError(error as Error)));
   const FelixAdapter = adapterClass(base.ClusterAdapterWithHeartbeat as never, hub);
   await hub.log.open();
@@ -55,7 +55,6 @@ export async function socketIoAdapter<Adapter extends object>(
 /** Refuses a stream that would grow for ever, unless servers already depend on it. */
 async function checkRetention(
   stream: StreamHandle & Partial<Pick<FelixStream, "lacksRetention" | "tenant">>,
-  onError: (error: Error) => void,
 ): Promise<void> {
   if (!await stream.lacksRetention?.()) return;
   const { tenant, namespace, name } = stream;
@@ -66,7 +65,8 @@ async function checkRetention(
   const error = new InvalidArgumentError({ message, operation: OPERATION });
   const { records } = await stream.read({ shard: 0, last: 1 });
   if (records.length === 0) throw error;
-  onError(error);
+  // Nothing has failed, so this is not for `onError`.
+  warn(error);
 }
 
 function warn(error: Error): void {

@@ -9,6 +9,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { captureWarnings } from "../support/warnings.ts";
 
 const DAY = 86_400_000;
 const as_created = true;
@@ -120,16 +121,17 @@ Deno.test("a default retention waits for every group, and leaves results alone",
 Deno.test("the Socket.IO adapter refuses an unused durable stream without retention", async () => {
   await using broker = await DevBroker.start({ durable: true, catalog });
   await using client = await connectTo(broker);
+  using warnings = captureWarnings(/has no retention/);
   const errors: Error[] = [];
   const base = { ClusterAdapterWithHeartbeat: class {} };
   const open = (name: string) =>
     socketIoAdapter(base, client.stream(name), { onError: (error) => errors.push(error) });
   await assertRejects(() => open("plain"), InvalidArgumentError, "felix stream update plain");
   await Promise.all([open("visits"), open("typing")]);
-  assertEquals(errors, []);
+  assertEquals(warnings.texts, []);
   await client.stream("earlier").publish("x");
   await open("earlier");
-  assertStringIncludes(errors[0]!.message, "has no retention");
+  assertEquals([warnings.texts.length, errors], [1, []]);
 });
 
 testWithPermissions("what is created is compared until it is updated", async () => {
