@@ -12,8 +12,8 @@ import { visible } from "./output/visible_text.ts";
 
 /**
  * The host through which all text is written, so that none can control a terminal. Only bytes pass
- * unchanged: they are a payload that the user asked for. Line breaks and tabs stay, so whoever
- * puts a name into a line calls `visible` for it.
+ * unchanged: they are a payload that the user asked for. Line breaks and tabs stay, so code
+ * that puts a name into a line must call `visible` for it.
  */
 function escaping(host: CommandHost): CommandHost {
   // Most output is ASCII, for which this test is much faster.
