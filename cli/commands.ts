@@ -25,6 +25,7 @@ import { GROUP_SETTING_COMMANDS } from "./queues/group_settings.ts";
 import { GROUP_STATE_COMMANDS } from "./queues/group_state.ts";
 import { INSPECT_COMMAND } from "./inspect_command.ts";
 import { JOB_COMMANDS } from "./queues/job_commands.ts";
+import { OUTPUT_COMMAND } from "./queues/output_command.ts";
 import { KAFKA_GROUP_COMMANDS } from "./queues/kafka_groups.ts";
 import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
 import { MIRROR_COMMANDS } from "./mirror/mirror_commands.ts";
@@ -60,6 +61,7 @@ const CONNECTED: readonly Command[] = [
   TRIM_COMMAND,
   ...COMMIT_COMMANDS,
   ...JOB_COMMANDS,
+  OUTPUT_COMMAND,
   ...QUEUE_COMMANDS,
   PUSH_COMMAND,
   ...MIRROR_COMMANDS,

@@ -9,6 +9,7 @@ export { connect, type CreatingClient } from "./client.ts";
 export { Sharing } from "./connection/sharing.ts";
 export type { Census, ChildState, ParentJob } from "./jobs/child_census.ts";
 export { listJobs } from "./jobs/job_list.ts";
+export { isOutputCursor } from "./jobs/output/output_format.ts";
 export type { QueueLink } from "./jobs/queue_link.ts";
 export { limitsOf } from "./jobs/queue_settings.ts";
 export * from "./jobs/steps/engine.ts";

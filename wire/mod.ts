@@ -27,6 +27,7 @@ export * from "./messages/messages_group.ts";
 export * from "./messages/messages_job.ts";
 export * from "./messages/messages_job_dependencies.ts";
 export * from "./messages/messages_job_finished.ts";
+export * from "./messages/messages_job_output.ts";
 export * from "./messages/messages_job_steps.ts";
 export * from "./messages/messages_job_wait.ts";
 export * from "./messages/messages_backup.ts";

@@ -1,6 +1,7 @@
 // Identifies a group in requests: the names in every message, and the route of its stream.
 
 import type { Creation, Route } from "../routing/route.ts";
+import type { CallOptions } from "../types.ts";
 
 /** Fields common to all group messages. */
 export interface GroupFields {
@@ -18,6 +19,8 @@ export interface GroupScope {
   readonly route: Route;
   /** With the `create` option: the step that creates the stream, and configures a queue. */
   readonly creation?: Creation | undefined;
+  /** Set if the group's polls rely on final runs: turns those on for all shards. */
+  readonly enableOnEnd?: ((options: CallOptions) => Promise<unknown>) | undefined;
 }
 
 export function groupFields({ tenant, group, route }: GroupScope, shard: number): GroupFields {

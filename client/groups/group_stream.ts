@@ -13,6 +13,7 @@ import type {
   JobSavedMessage,
   JobSentMessage,
   Message,
+  OutputWrittenMessage,
 } from "@felix/wire";
 import {
   AddReader,
@@ -68,7 +69,8 @@ export type GroupAnswer =
   | JobPageMessage
   | JobReportedMessage
   | JobSavedMessage
-  | JobSentMessage;
+  | JobSentMessage
+  | OutputWrittenMessage;
 
 /** One attempt of a request; `write` is its call, unless it is a poll. */
 class GroupCall implements PipelinedCall {
@@ -230,6 +232,7 @@ export class GroupStream implements ChannelUser {
       case "deno.job_reported":
       case "deno.job_saved":
       case "deno.job_sent":
+      case "deno.output_written":
         return this.#answer(message);
       case "not_leader": {
         const call = this.#pending.takeOldest(message.type);

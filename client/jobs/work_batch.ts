@@ -7,7 +7,13 @@ import { checkHandler } from "../groups/worker/worker_options.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import { positionId } from "./job_handle.ts";
 import { NoResult } from "./job_outcomes.ts";
-import type { BatchHandler, BatchJob, BatchOptions, Job, WorkOptions } from "./queue_types.ts";
+import type {
+  BatchHandler,
+  BatchJob,
+  BatchOptions,
+  HandlerJob,
+  WorkOptions,
+} from "./queue_types.ts";
 import { isError } from "../internal/realm.ts";
 
 const OPERATION = "queue.workBatch";
@@ -15,14 +21,14 @@ const OPERATION = "queue.workBatch";
 /** Adapts a batch handler to the arguments of `work`. @throws {InvalidArgumentError} */
 export function batching<Data, Result>(
   handler: BatchHandler<Data, Result>,
-  batchOptions: BatchOptions<Data>,
-): [handler: (job: Job<Data>) => Promise<unknown>, options: WorkOptions<Data>, gate: WorkerGate] {
+  batchOptions: BatchOptions<Data, Result>,
+): [(job: HandlerJob<Data>) => Promise<unknown>, WorkOptions<Data, Result>, WorkerGate] {
   checkHandler(handler, OPERATION);
   /** By `ref`, how each job whose run has started joins its batch once its data is checked. */
-  const joins = new Map<string, (job: Job<Data>) => Promise<unknown>>();
+  const joins = new Map<string, (job: HandlerJob<Data>) => Promise<unknown>>();
 
   const runBatch = async (batch: readonly Queued[]): Promise<void> => {
-    const jobs: (Job<Data> | undefined)[] = [];
+    const jobs: (HandlerJob<Data> | undefined)[] = [];
     const arrivals: Promise<void>[] = [];
     const { promise: allJoined, resolve: callWhen } = Promise.withResolvers<unknown>();
     const outcomes = allJoined.then(() => callHandler());
@@ -68,7 +74,7 @@ export function batching<Data, Result>(
   };
 
   const { gate, options } = batchGate(OPERATION, batchOptions, runBatch);
-  const join = (job: Job<Data>): Promise<unknown> => {
+  const join = (job: HandlerJob<Data>): Promise<unknown> => {
     const joinBatch = joins.get(job.ref)!;
     joins.delete(job.ref);
     return joinBatch(job);
@@ -77,7 +83,7 @@ export function batching<Data, Result>(
 }
 
 /** Removes a job's step and wait methods, because one job's wait would block the whole batch. */
-function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
+function withoutSteps<Data>(job: HandlerJob<Data>): BatchJob<Data> {
   const { id, ref, data, key, name, attempts, schedule } = job;
   return {
     id,
@@ -90,6 +96,9 @@ function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
     // A job whose signal was read is repeated if the signal fires, so read it only on demand.
     get signal() {
       return job.signal;
+    },
+    get output() {
+      return job.output;
     },
     header: (name) => job.header(name),
     progress: (value) => job.progress(value),

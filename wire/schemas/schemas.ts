@@ -8,6 +8,7 @@ import { GROUP_MESSAGES } from "./schema_group.ts";
 import { JOB_MESSAGES } from "./schema_job.ts";
 import { JOB_DEPENDENCY_MESSAGES } from "./schema_job_dependencies.ts";
 import { JOB_FINISHED_MESSAGES } from "./schema_job_finished.ts";
+import { JOB_OUTPUT_MESSAGES } from "./schema_job_output.ts";
 import { JOB_STEP_MESSAGES } from "./schema_job_steps.ts";
 import { JOB_WAIT_MESSAGES } from "./schema_job_wait.ts";
 import { PUBLISH_MESSAGES } from "./schema_publish.ts";
@@ -27,6 +28,7 @@ export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
     ...JOB_WAIT_MESSAGES,
     ...JOB_STEP_MESSAGES,
     ...JOB_FINISHED_MESSAGES,
+    ...JOB_OUTPUT_MESSAGES,
     ...JOB_DEPENDENCY_MESSAGES,
     ...STATS_MESSAGES,
     ...KAFKA_MESSAGES,

@@ -8,6 +8,7 @@ import { COUNTER_ROUTES } from "./counters.ts";
 import { creationRoute } from "./creation.ts";
 import { EVENTS_ROUTE } from "./events.ts";
 import { JOB_ROUTES } from "./jobs.ts";
+import { OUTPUT_ROUTES } from "./output.ts";
 import { QUEUE_ROUTES } from "./queues.ts";
 import { SCHEDULE_ROUTES } from "./schedules.ts";
 import { STREAM_ROUTES } from "./streams.ts";
@@ -17,6 +18,7 @@ export const ROUTES: readonly Route[] = [
   ...QUEUE_ROUTES,
   ...JOB_ROUTES,
   ...CLAIM_ROUTES,
+  ...OUTPUT_ROUTES,
   ...SCHEDULE_ROUTES,
   creationRoute("stream", "putStream"),
   ...STREAM_ROUTES,

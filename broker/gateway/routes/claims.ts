@@ -6,11 +6,22 @@ import { z } from "zod";
 import { AS_TEXT, CONTENT, contentOf, ENCODING, FIELDS, fieldsOf, HEADERS } from "../content.ts";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
-import { GROUP, queueOf } from "./jobs.ts";
+import { GROUP, JOB, queueOf, resultOf } from "./jobs.ts";
 
 const CLAIMS = "/v1/queues/{queue}/claims";
 const VISIBILITY_MS = z.int().min(1).default(30_000)
   .describe("Milliseconds from now until the job is delivered again, unless it is settled.");
+
+const ENDING = JOB.pick({
+  state: true,
+  attempts: true,
+  result: true,
+  resultError: true,
+  error: true,
+  errors: true,
+  startedAt: true,
+  finishedAt: true,
+}).meta({ title: "JobEnding", description: "In a final run: how the job has ended." });
 
 const CLAIMED = z.object({
   receipt: z.string().describe("Names this claim in later requests."),
@@ -21,6 +32,7 @@ const CLAIMED = z.object({
   attempts: z.int().describe("This one included."),
   headers: HEADERS,
   visibilityMs: z.int(),
+  ending: ENDING.optional(),
 }).meta({ title: "ClaimedJob" });
 
 const claim = route({
@@ -33,6 +45,8 @@ const claim = route({
     max: z.int().min(1).max(100).default(1),
     waitMs: WAIT_MS.default(20_000),
     visibilityMs: VISIBILITY_MS,
+    ended: z.boolean().default(false)
+      .describe("Claims the final runs of jobs that have ended, and turns those on."),
   }).meta({ title: "NewClaim" }),
   responses: { 200: ["The jobs; none if the wait has ended", z.array(CLAIMED)] },
   async handle(call) {
@@ -47,7 +61,8 @@ const claim = route({
         const { receipt, id, data, name, attempts, visibilityMs } = job;
         const fields = { headers: {}, ...fieldsOf(storedFieldsOf(job), call.query.encoding) };
         const content = data === undefined ? { data: null } : contentOf(data, call.query.encoding);
-        return { receipt, id, ...content, ...fields, name, attempts, visibilityMs };
+        const ending = job.ending && { ...job.ending, ...resultOf(job.ending.result) };
+        return { receipt, id, ...content, ...fields, name, attempts, visibilityMs, ending };
       }),
     );
   },

@@ -2,7 +2,7 @@
 // that it may read.
 
 import type { GroupListAnswer, GroupListEntry, GroupListRequest } from "@felix/wire";
-import { mayReadGroup } from "../../auth/grants.ts";
+import { type Grants, mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { ShardGroups } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
@@ -30,7 +30,7 @@ export async function listGroups(
   for (const shard of shards) for (const name of shard?.names() ?? []) names.add(name);
   const scope = objectPath(tenant_id, namespace, stream);
   const sorted = [...names].filter((name) =>
-    name > after && mayReadGroup(client.grants, scope, name)
+    name > after && mayList(client.grants, scope, name, shards)
   )
     .sort();
   const page = sorted.slice(0, PAGE_GROUPS);
@@ -46,6 +46,18 @@ export async function listGroups(
     ...sendsShards && { shards: served },
     ...(isMore ? { next: page.at(-1)! } : {}),
   };
+}
+
+/** Whether a client may read a group of `shards`, or the one whose final runs it delivers. */
+export function mayList(
+  grants: Grants,
+  stream: string,
+  group: string,
+  shards: readonly (ShardGroups | null)[],
+): boolean {
+  const followed = shards.map((shard) => shard?.finals.followedBy(group)).find(Boolean);
+  return mayReadGroup(grants, stream, group) ||
+    (followed !== undefined && mayReadGroup(grants, stream, followed));
 }
 
 function entryOf(shard: ShardGroups, index: number, group: string): GroupListEntry {

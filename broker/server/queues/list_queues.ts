@@ -5,11 +5,12 @@
 
 import { isUnreadable } from "@felix/storage/internal";
 import type { QueueEntry, QueueListMessage } from "@felix/wire";
-import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
+import type { ShardGroups } from "../../core/mod.ts";
 import { notServed } from "../redirect.ts";
 import type { Call, Reply } from "../request_types.ts";
 import { storageRefusal } from "../storage_refusal.ts";
+import { mayList } from "./list_groups.ts";
 
 const PAGE_QUEUES = 500;
 
@@ -42,18 +43,18 @@ export async function listQueues(request: QueueListMessage, { context, client }:
         else if (!refusal.leader && refusal.reason !== "not_assigned") return refusal;
         continue;
       }
-      let names: string[] = [];
+      let served: ShardGroups | null | undefined;
       try {
-        names = (await groups?.existing(shard))?.queueNames() ?? [];
+        served = await groups?.existing(shard);
       } catch (error) {
         if (!isUnreadable(error)) throw error;
         const { message } = storageRefusal(context, "listing", error);
         unreadable.set(stream, message);
       }
-      for (const group of names) {
+      for (const group of served?.queueNames() ?? []) {
         // No group name contains U+001F, so the key is unique.
         const key = `${stream}\x1f${group}`;
-        if (key > after && mayReadGroup(client.grants, path, group)) {
+        if (key > after && mayList(client.grants, path, group, [served!])) {
           found.set(key, { stream, group });
         }
       }

@@ -80,7 +80,9 @@ export async function lookUp(link: QueueLink, parent: ChildrenCall["parent"]): P
     link.jobs.currentShardCount(link.scope.route),
     entryOf(parent),
   ]);
-  return { shardCount, addedMs: entry?.added_ms };
+  // Each ending of a job has a final run with children of its own.
+  const { ending } = (parent.job.claim as FelixClaim).record;
+  return { shardCount, addedMs: ending?.finished_ms ?? entry?.added_ms };
 }
 
 /** The entry for the outcome of a `children` call, and when its children brought that about. */

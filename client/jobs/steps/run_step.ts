@@ -14,6 +14,7 @@ import { checkBackoff } from "../job_meta.ts";
 import { backoffDelay } from "../job_outcomes.ts";
 import { isTraced } from "../../groups/worker/message_spans.ts";
 import { startStepSpan } from "../job_spans.ts";
+import type { RunOutput } from "../output/run_output.ts";
 import type { StepContext, StepOptions } from "../queue_types.ts";
 import type { Call } from "./call_order.ts";
 import type { Caller, HandlerRun } from "./handler_run.ts";
@@ -27,12 +28,12 @@ const MAX_ATTEMPTS = 100;
 const MAX_REASON_LENGTH = 256;
 const NO_OPTIONS: StepOptions = {};
 
-/** A step's arguments, and how to get its job's signal. */
+/** A step's arguments, and how to get its job's signal and, once it has any, its output. */
 export interface Step {
   readonly name: string;
   readonly run: (context: StepContext) => unknown;
   readonly options: StepOptions | undefined;
-  readonly job: { readonly signal: AbortSignal };
+  readonly job: { readonly signal: AbortSignal; readonly written: RunOutput | undefined };
 }
 
 /** An outcome of a step, and if its function has just thrown, the error. */
@@ -122,8 +123,12 @@ async function attempt(
     return run.handOver(call);
   }
   const since = store.nowMs;
+  step.job.written?.start(name);
   const outcome = await runFunction(run, call, step, number, timeoutMs);
+  const output = step.job.written;
   if ("value" in outcome) {
+    output?.end(name);
+    if (output !== undefined) await store.waitFor(output.flush());
     const result = encodeResult(link.codec, formsOf(link), outcome.value);
     try {
       return { entry: store.note({ kind: "step", name, since, ...result }) };
@@ -136,6 +141,10 @@ async function attempt(
   const attempts = options.attempts ?? Math.min(run.jobAttempts, MAX_ATTEMPTS);
   const isRepeated = number < attempts && !run.isFinal(outcome.error) &&
     await mayRetry(run, options, outcome.error);
+  if (output !== undefined && !isRepeated && store.interruption === undefined) {
+    output.drop(name);
+    await store.waitFor(output.flush());
+  }
   let until: number | undefined;
   if (isRepeated) {
     const delayMs = backoff ? backoffDelay(link, backoff, number) : await run.jobDelayMs(number);
@@ -180,7 +189,9 @@ async function runFunction(
       return signal ??= timeout ? AbortSignal.any([job.signal, timeout.signal]) : job.signal;
     },
   };
-  if (timeoutMs === undefined) return await run.runFunction(call, () => step.run(context), span);
+  if (timeoutMs === undefined) {
+    return await run.runFunction(call, context, () => step.run(context), span);
+  }
   let stopTimer: (() => void) | undefined;
   const limited = () =>
     new Promise((resolve, reject) => {
@@ -192,5 +203,5 @@ async function runFunction(
       }, timeoutMs);
       Promise.resolve(step.run(context)).then(resolve, reject);
     }).finally(() => stopTimer?.());
-  return await run.runFunction(call, limited, span);
+  return await run.runFunction(call, context, limited, span);
 }

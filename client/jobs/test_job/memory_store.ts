@@ -4,7 +4,8 @@
 import type { JobCodec } from "@felix/client";
 import { checkedCodec, decodeSteps, encode, encodeSent } from "@felix/client/internal";
 import { encodeStep, resultOf, WorkerJob } from "@felix/client/internal";
-import type { QueueLink } from "@felix/client/internal";
+import { concatenated, FrameReader } from "@felix/client/internal";
+import type { QueueLink, SentOutput } from "@felix/client/internal";
 import process from "node:process";
 import { TestJobError, type TestJobOptions } from "./test_job_types.ts";
 
@@ -24,6 +25,7 @@ interface StoreRequest {
   readonly ids?: string[];
   readonly data?: Uint8Array;
   readonly awaited?: string[];
+  readonly positions?: number[];
 }
 
 /** The member `name` of `all`, unless it is inherited. */
@@ -55,7 +57,12 @@ export class MemoryStore {
   readonly restarts: Uint8Array[] = [];
   /** The names of the `waitFor` calls without a timeout. */
   readonly endless: Set<string> = new Set();
+  /** The failed attempts so far, as a broker reports them. */
+  readonly errors: object[] = [];
   readonly #options: TestJobOptions;
+  /** How the job has ended, if this store is that of its final run. */
+  readonly #ending: object | undefined;
+  readonly #output: Uint8Array[] = [];
   readonly #codec: JobCodec;
   readonly #steps: Uint8Array[] = [];
   #progress: Uint8Array | undefined;
@@ -64,11 +71,12 @@ export class MemoryStore {
   /** The values that no earlier round of the job has taken. */
   readonly #values: Map<string, unknown>;
   readonly #children = new Map<string, object>();
-  /** Whether a child has ended or a value is ready since the job last waited. */
+  /** Whether a child has ended since the job last waited. */
   #isWoken = false;
   #offsetMs = Date.now() - performance.now();
 
-  constructor(options: TestJobOptions) {
+  constructor(options: TestJobOptions, ending?: object) {
+    this.#ending = ending;
     this.#options = options;
     this.#codec = checkedCodec(options.codec, "testJob");
     const { values = {} } = options;
@@ -79,6 +87,24 @@ export class MemoryStore {
 
   get nowMs(): number {
     return Math.floor(performance.now() + this.#offsetMs);
+  }
+
+  /** What distinguishes this round's idempotency keys; empty in the first round. */
+  get round(): string {
+    if (this.#ending !== undefined) return " end";
+    return this.restarts.length > 0 ? ` ${this.restarts.length}` : "";
+  }
+
+  /** The chunks of the job's output that have not been discarded. */
+  get chunks(): unknown[] {
+    const frames = new FrameReader();
+    const chunks: unknown[] = [];
+    frames.add(concatenated(this.#output));
+    for (let frame = frames.take(); frame !== null; frame = frames.take()) {
+      if ("keep" in frame) chunks.length = frame.keep;
+      else chunks.push(this.#codec.decode(frame.data));
+    }
+    return chunks;
   }
 
   /** Moves the clock past a wait, unless a wake-up ends that wait first. */
@@ -100,7 +126,7 @@ export class MemoryStore {
       token: 1n,
       lapsesMs: Infinity,
       payload,
-      record: { is_last: isLast },
+      record: { is_last: isLast, has_output: this.#output.length > 0, ending: this.#ending },
       release: () => Promise.resolve(),
     };
     const held = new WorkerJob(claim as never, 0);
@@ -149,6 +175,7 @@ export class MemoryStore {
       groups: { context, checkOpen },
       currentShardCount: () => 1,
       results: { wait() {} },
+      outputSender: () => ({ add: (output: SentOutput) => this.#store(output) }),
     };
     const ask = (_: number, type: string, body: object) =>
       Promise.resolve(this.#answer({ type, ...body }));
@@ -164,10 +191,20 @@ export class MemoryStore {
     } as never;
   }
 
+  #store(output: SentOutput): void {
+    const append = output.nextAppend();
+    if (append === null) return;
+    this.#output.push(append.data);
+    output.confirm();
+  }
+
   #answer({ type, steps = [], progress, ids = [], ...request }: StoreRequest): object {
     if (type === "deno.job_wait") {
       const jobs = ids.map((id) => this.#children.get(id));
       return { ended: [...ids.keys()], jobs, unknown: [] };
+    }
+    if (type === "deno.output_read") {
+      return { parts: [{ data: concatenated(this.#output).subarray(request.positions![0]) }] };
     }
     if (type === "deno.job_park") this.skip(Number(request.delay_ms), request.wakes);
     if (type === "deno.job_restart") {
@@ -176,19 +213,18 @@ export class MemoryStore {
         if (kind === "wait" && !request.awaited!.includes(name)) this.#values.delete(name);
       }
       this.#steps.length = 0;
+      this.#output.length = 0;
       this.#progress = undefined;
       this.attempts = 1;
       this.#waits.clear();
       this.skip(Number(request.delay_ms));
     }
-    if (type === "deno.job_time_out") this.#receive(request.name!, true);
+    if (type === "deno.job_time_out") this.#timeOut(request.name!);
     if (type !== "deno.job_save") return { jobs: [], settings: {} };
     const isLoad = request.load_bytes !== undefined;
-    if (isLoad) [...this.#waits.keys()].forEach((name) => this.#receive(name, false));
+    if (isLoad && this.#steps.length === 0) this.#receiveValues();
     for (const { kind, name, at } of decodeSteps(steps)) {
-      if (kind !== "wait") continue;
-      this.#waits.set(name, at);
-      this.#isWoken ||= this.#values.get(name) !== undefined;
+      if (kind === "wait" && this.#values.get(name) === undefined) this.#waits.set(name, at);
     }
     this.#steps.push(...steps);
     this.#progress = progress ?? this.#progress;
@@ -198,15 +234,19 @@ export class MemoryStore {
     return { now_ms: BigInt(this.nowMs), renewed: request.renews, ...loaded };
   }
 
-  /** Ends the wait `name` with its value, or if it has none and `isOver`, with its timeout. */
-  #receive(name: string, isOver: boolean): void {
-    const value = this.#values.get(name);
+  /** Stores the values as a broker has those that were sent before the job's start. */
+  #receiveValues(): void {
+    for (const [name, value] of this.#values) {
+      if (value === undefined) continue;
+      const data = encodeSent(this.#codec, value, "testJob");
+      this.#steps.push(encodeStep({ kind: "received", name, at: this.nowMs, data }));
+    }
+  }
+
+  #timeOut(name: string): void {
     const at = this.#waits.get(name);
-    if (at === undefined || (value === undefined && !isOver)) return;
-    const outcome = value === undefined
-      ? { timedOut: true }
-      : { data: encodeSent(this.link.codec, value, "testJob") };
-    this.#steps.push(encodeStep({ kind: "received", name, at, ...outcome }));
+    if (at === undefined) return;
+    this.#steps.push(encodeStep({ kind: "received", name, at, timedOut: true }));
     this.#waits.delete(name);
   }
 }

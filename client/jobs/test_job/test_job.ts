@@ -3,7 +3,8 @@
 
 import type { HandlerJob, StepContext, StepOptions, WorkOptions } from "@felix/client";
 import { InvalidArgumentError } from "@felix/client/errors";
-import { backoffDelay, DEFAULT_BACKOFF } from "@felix/client/internal";
+import { backoffDelay, DEFAULT_BACKOFF, describeError } from "@felix/client/internal";
+import { finalHandler, finalOptions } from "@felix/client/internal";
 import { encode, JobRunner, RunningJob, StoredErrors } from "@felix/client/internal";
 import type { HandlerRun, WorkerJob } from "@felix/client/internal";
 import { createHash } from "node:crypto";
@@ -31,11 +32,22 @@ type Caller = <Value>(
   hasTimeout?: boolean,
 ) => Promise<Value>;
 
+/** The engine's job of one run, and how calls reach it. */
+interface Engine {
+  readonly real: HandlerJob;
+  readonly call: Caller;
+}
+
 /** The job that a handler sees: the members and stand-ins of `options`, and calls via `call`. */
-function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, call: Caller) {
+function jobWith<Data>(
+  data: Data,
+  options: TestJobOptions,
+  store: MemoryStore,
+  { call, real }: Engine,
+): HandlerJob<Data> {
   const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule } = options;
   const { signal = new AbortController().signal } = options;
-  const round = store.restarts.length > 0 ? ` ${store.restarts.length}` : "";
+  const { round } = store;
   const job: HandlerJob<Data> = {
     id,
     ref: id,
@@ -46,6 +58,9 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
     isLastAttempt,
     schedule,
     signal,
+    get output() {
+      return real.output;
+    },
     header: (name) => own(options.headers, name),
     step<Value>(
       name: string,
@@ -95,7 +110,7 @@ function follow(held: WorkerJob, signal: AbortSignal | undefined): () => void {
  * Makes calls in one run that is never parked, since there is no handler to run again. Once the
  * engine has ended that run, every call rejects with the reason.
  */
-function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[]): Caller {
+function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[]): Engine {
   let isSkipping = false;
   const skipWait = (run: HandlerRun, untilMs: number, wakes: number): void => {
     if (isSkipping) return;
@@ -125,7 +140,7 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
     const { value } = calls.findLast(({ kind }) => kind === "retryAfter") ?? {};
     return new TestJobError("retry_after", `the job would run again after ${value} ms`);
   });
-  return async (call, make, hasTimeout) => {
+  const call: Caller = async (call, make, hasTimeout) => {
     if (call !== null) calls.push(call);
     try {
       const made = Promise.race([make(job), reason.then((error) => Promise.reject(error))]);
@@ -135,6 +150,7 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
       throw isMisuse ? new TestJobError("invalid_argument", error.message) : error;
     }
   };
+  return { real: job, call };
 }
 
 /** Refuses the stand-ins of `options` that none of `calls` has used. @throws {TestJobError} */
@@ -149,54 +165,63 @@ function checkUsed(options: TestJobOptions, calls: readonly TestCall[]): void {
   throw new TestJobError("invalid_argument", `no call used ${unused.join(", ")}: rename or remove`);
 }
 
-/** Runs `handler` on a worker's engine until the job is completed or dead. */
-async function runToEnd<Data>(
-  { data, calls }: { data: Data; calls: TestCall[] },
-  options: TestJobOptions,
-  handler: (job: HandlerJob<Data>) => unknown,
+/** How the runs of a handler have ended. */
+type Ended =
+  | { readonly state: "completed"; readonly result?: Uint8Array; readonly resultError?: string }
+  | { readonly state: "dead" | "cancelled"; readonly error: unknown };
+
+/** One job of `run`: its data, its stand-ins, its store and the calls so far. */
+interface Trial {
+  readonly payload: Uint8Array;
+  readonly options: TestJobOptions;
+  readonly store: MemoryStore;
+  readonly calls: TestCall[];
+}
+
+/** Runs a handler on a worker's engine until the job has ended. */
+async function runHandler<Data>(
+  { payload, options, store, calls }: Trial,
+  handler: (job: HandlerJob<Data>, real: HandlerJob<Data>) => unknown,
   work: WorkOptions<Data>,
-): Promise<unknown> {
-  const store = new MemoryStore(options);
-  const { link, link: { codec } } = store;
+): Promise<Ended> {
   const recorded = new Set<string>();
   let failure: unknown;
   const onError: typeof work.onError = (error, job) => {
     failure = error;
+    const { reason, detail = reason } = describeError(error);
+    store.errors.push({ attempt: job.attempts, at_ms: BigInt(store.nowMs), text: detail });
     return work.onError?.(error, job);
   };
-  const runner = new JobRunner<Data>(link, undefined, (real) => {
+  const runner = new JobRunner<Data>(store.link, undefined, (real) => {
     const counts = new Map<string, number>();
-    const job = jobWith(real.data, options, store, (call, make) => {
+    const call: Caller = (call, make) => {
       if (call === null) return make(real);
-      // A replay makes the same calls again, which are recorded only once.
+      // A replay makes the same calls again, which are recorded only once. A pause is no replay.
       const key = `${store.restarts.length} ${call.kind} ${
         call.name ?? JSON.stringify(call.value)
       }`;
       const nth = `${counts.set(key, (counts.get(key) ?? 0) + 1).get(key)} ${key}`;
-      if (recorded.size < recorded.add(nth).size) calls.push(call);
+      if (call.kind === "retryAfter" || recorded.size < recorded.add(nth).size) calls.push(call);
       return make(real);
-    });
+    };
+    const job = jobWith(real.data, options, store, { real, call });
     const live = (name: keyof HandlerJob) => [name, { get: () => real[name] }];
     const members = (["attempts", "isLastAttempt", "signal"] as const).map(live);
-    return handler(Object.defineProperties(job, Object.fromEntries(members)));
+    return handler(Object.defineProperties(job, Object.fromEntries(members)), real);
   }, { ...work, onError });
-  const payload = encode(codec, data, "testJob");
   const maxAttempts = work.retry?.maxAttempts ?? ATTEMPTS;
   const isLast = () => options.isLastAttempt === true || store.attempts >= maxAttempts;
   for (let runs = 0; runs < MAX_RUNS; runs++) {
-    options.signal?.throwIfAborted();
+    if (options.signal?.aborted) return { state: "cancelled", error: options.signal.reason };
     const held = store.claim(store.restarts.at(-1) ?? payload, isLast());
     const stopFollowing = follow(held, options.signal);
     const { settlement } = await runner.run(held.claim as never, held).finally(stopFollowing) ?? {};
     held.end();
     if (settlement === undefined || settlement.kind === "ack") {
-      checkUsed(options, calls);
-      const { result, resultError } = settlement?.outcome ?? {};
-      if (resultError === undefined) return result && codec.decode(result);
-      throw new TestJobError("invalid_argument", `the result is unusable: ${resultError}`);
+      return { state: "completed", ...settlement?.outcome } as Ended;
     }
     if (settlement.kind === "park") await settlement.send(held.claim);
-    else if (settlement.kind !== "nack" || isLast()) throw failure;
+    else if (settlement.kind !== "nack" || isLast()) return { state: "dead", error: failure };
     else {
       store.skip(settlement.delayMs);
       store.attempts++;
@@ -205,17 +230,58 @@ async function runToEnd<Data>(
   throw new TestJobError("retry_after", `the job has not ended after ${MAX_RUNS} runs`);
 }
 
+/** The trial of the final run of a job that has `ended`. */
+function finalTrial({ payload, options, store, calls }: Trial, ended: Ended): Trial {
+  const outcome = options.signal?.aborted
+    ? { state: "cancelled" }
+    : ended.state === "completed"
+    ? { state: ended.state, result: ended.result, result_error: ended.resultError }
+    : { state: ended.state, reason: describeError(ended.error).reason };
+  const { attempts, errors, nowMs } = store;
+  const ending = { ...outcome, attempts, errors, priority: 0, finished_ms: BigInt(nowMs) };
+  const { signal: _signal, attempts: _attempts, isLastAttempt: _isLast, ...shared } = options;
+  const finalStore = new MemoryStore(shared, ending);
+  return { payload: store.restarts.at(-1) ?? payload, options: shared, store: finalStore, calls };
+}
+
+/** Runs `handler` and then the `onEnd` of `work`, and resolves to the job's result. */
+async function runToEnd<Data, Result>(
+  trial: Trial,
+  handler: (job: HandlerJob<Data>) => unknown,
+  { onEnd, ...work }: WorkOptions<Data, Result>,
+): Promise<unknown> {
+  const ended = await runHandler<Data>(trial, (job) => handler(job), work);
+  if (onEnd !== undefined) {
+    const final = (job: HandlerJob<Data>, real: HandlerJob<Data>) =>
+      finalHandler<Data, Result>((_, ending) => onEnd(job, ending))(real);
+    const last = await runHandler(finalTrial(trial, ended), final, finalOptions(work));
+    if (last.state !== "completed") throw last.error;
+  }
+  if (ended.state !== "completed") throw ended.error;
+  checkUsed(trial.options, trial.calls);
+  const { result, resultError } = ended;
+  if (resultError === undefined) return result && trial.store.link.codec.decode(result);
+  throw new TestJobError("invalid_argument", `the result is unusable: ${resultError}`);
+}
+
 /**
  * Makes a job for a unit test of a handler, on a worker's step engine and a store in memory. Waits
  * take no time once no step is running, and end in their order.
  */
 export function testJob<Data>(data: Data, options: TestJobOptions = {}): RunnableJob<Data> {
-  const store = new MemoryStore(options);
+  let store = new MemoryStore(options);
   const calls = [] as TestCall[];
   return {
     ...jobWith(data, options, store, singleRun(options, store, calls)),
     calls,
-    run: (handler, work = {}) =>
-      keptAlive(runToEnd({ data, calls }, options, handler, work)) as Promise<never>,
+    get chunks() {
+      return store.chunks;
+    },
+    async run(handler, work = {}) {
+      store = new MemoryStore(options);
+      const payload = encode(store.link.codec, data, "testJob");
+      const ran = runToEnd({ payload, options, store, calls }, handler, work);
+      return await keptAlive(ran) as never;
+    },
   };
 }

@@ -48,6 +48,12 @@ export function endAsCancelled(
   const isOpen = progress.tracker.stateOf(offset) !== "finished";
   const letter = isOpen ? undefined : journal.deadLetters(group.name).get(offset);
   attempts ??= letter?.attempts ?? progress.tracker.attemptsOf(offset);
+  if (letter?.state === "dead" && journal.awaitsFinalRun(group.name, offset)) {
+    return journal.reasonsOf(group.name, [offset]).then(([text = ""]) => {
+      progress.discarded(offset, letter, text);
+      return deleteLetter(group, offset);
+    });
+  }
   progress.record(EventKind.cancelled, offset, attempts, undefined, reason);
   if (isOpen) return group.forActions.finish(progress, offset);
   return letter === undefined ? progress.commit() : deleteLetter(group, offset);
@@ -75,18 +81,25 @@ export async function deleteLetter(group: Group, offset: number): Promise<void> 
   await group.forActions.removeLetter(offset);
 }
 
-/** Requeues dead jobs with their attempts reset. The group's progress must be committed. */
+/**
+ * Requeues dead jobs with their attempts reset. The group's progress must be committed. `onStored`
+ * is called for each job once that is committed, and before the job can be delivered.
+ */
 export async function requeue(
   { journal }: GroupShard,
   group: Group,
   offsets: readonly number[],
+  onStored?: (offset: number) => Promise<void>,
 ): Promise<void> {
   await allEnded(offsets.map(async (offset) => {
     await group.forActions.progress().setLetter(offset, REDRIVEN);
+    const following = onStored?.(offset);
     // A seek takes no job's lock, and may have reopened the record meanwhile.
     const { tracker } = group.forActions.progress();
-    if (tracker.stateOf(offset) !== "finished") return;
-    tracker.redrive(offset, group.policy.settings.keep && journal.jobs.moved.has(offset));
+    if (tracker.stateOf(offset) === "finished") {
+      tracker.redrive(offset, journal.jobs.keeps(group.name) && journal.jobs.moved.has(offset));
+    }
+    await following;
   }));
   await journal.fsynced();
 }

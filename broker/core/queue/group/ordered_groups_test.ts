@@ -268,7 +268,7 @@ groupTest("only a new group takes a member's settings", 1, async (world) => {
   assertEquals([[...world.groups.names()], world.groups.queueNames()], [["workers"], []]);
 
   assertEquals(await world.groups.delete("workers"), true);
-  const polled = world.poll(1, { needsSettings: true });
+  const polled = world.poll(1, { hasLostSettings: () => !world.group().policy.hasDelivery });
   assertEquals((await assertRejects(() => polled, GroupRefused)).reason, "group_settings_gone");
   await world.append(1);
   await world.poll(1);

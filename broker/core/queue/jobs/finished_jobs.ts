@@ -4,7 +4,6 @@
 
 import type { Group } from "../group/group.ts";
 import { EventKind, ownerKey, type Part } from "../journal/history_format.ts";
-import { resultTtlMsOf } from "../journal/job_format.ts";
 import { pageOf } from "../journal/journal_format.ts";
 import { invalid } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
@@ -163,7 +162,7 @@ export class FinishedJobs {
 
   #horizonMs(name: string): number {
     const { journal, environment } = this.#on;
-    return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(name));
+    return environment.wallMs() - journal.jobs.resultTtlMs(name);
   }
 }
 

@@ -7,9 +7,17 @@ import { PREFIX } from "./job_format.ts";
 
 /**
  * The kinds of job event, as bit flags. `withoutResult` includes the `completed` bit; its data
- * explains why the job has no result.
+ * explains why the job has no result. `discarded` includes the `cancelled` bit, and needs journal
+ * version 7: for the final run of a dead job, it has the time of death as `startedMs`, and the
+ * reason as its data.
  */
-export const EventKind = { completed: 1, cancelled: 2, failed: 4, withoutResult: 9 } as const;
+export const EventKind = {
+  completed: 1,
+  cancelled: 2,
+  failed: 4,
+  withoutResult: 9,
+  discarded: 10,
+} as const;
 /** Bit mask of the event kinds that finish a job. */
 export const OUTCOMES: number = EventKind.completed | EventKind.cancelled;
 

@@ -47,8 +47,26 @@ export class StoredGroup {
 
   /** The offsets that the group's bitmap entries mark as finished, as a new set. */
   finished(): OffsetSet {
+    return this.#finishedAround(0, Infinity);
+  }
+
+  /** The ranges of the offsets in [from, to) that are `isFinished`, ascending. */
+  finishedRuns(from: number, to: number): [from: number, to: number][] {
+    const finished = this.#finishedAround(from, to);
+    const cursor = this.position?.cursor ?? 0;
+    if (cursor > from) finished.add(from, cursor);
+    for (const run of this.letters.redriven.byOffset.runs(from, to)) finished.delete(...run);
+    return finished.runs(from, to).map((
+      [start, end],
+    ) => [Math.max(start, from), Math.min(end, to)]);
+  }
+
+  /** What the bitmaps that reach into [from, to) mark as finished. */
+  #finishedAround(from: number, to: number): OffsetSet {
     const finished = new OffsetSet();
-    const pages = [...this.pages].sort(([one], [other]) => one - other);
+    const pages = this.pages.entries()
+      .filter(([index, page]) => page.from < to && from < (index + 1) * PAGE_OFFSETS)
+      .toArray().sort(([one], [other]) => one - other);
     for (const [index, page] of pages) addPage(finished, index, page);
     return finished;
   }
@@ -66,6 +84,8 @@ export class JournalState {
    * entry may look obsolete only because its group's cursor entry has not been read yet.
    */
   #onObsolete: ((key: string) => void) | null = null;
+  /** Called after each change that may have finished offsets in [from, to) of a group. */
+  onFinished: ((name: string, from: number, to: number) => void) | null = null;
 
   /** Applies a put, or a delete (`null`). Returns false if the record is not understood. */
   apply(key: string, value: Uint8Array | null): boolean {
@@ -78,6 +98,7 @@ export class JournalState {
     const index = Number(digits);
     if (name === undefined || !Number.isSafeInteger(index)) return false;
     const group = this.#beginChange(name);
+    const pageFrom = type === "page" ? group.pages.get(index)?.from : undefined;
     const isKnown = type === "page"
       ? this.#set(group.pages, index, value, decodePage)
       : type === "retry"
@@ -87,6 +108,12 @@ export class JournalState {
       : type === "letter" && this.#set(group.letters, index, value, decodeLetter);
     if (type === "page") this.#dropCovered(name, group, index);
     this.#endChange(name, group);
+    if (type === "letter") this.onFinished?.(name, index, index + 1);
+    else if (type === "page" && group.pages.has(index)) {
+      const { from } = group.pages.get(index)!;
+      const start = index * PAGE_OFFSETS;
+      this.onFinished?.(name, from === pageFrom ? start : from, start + PAGE_OFFSETS);
+    }
     return isKnown;
   }
 
@@ -119,6 +146,7 @@ export class JournalState {
     if (position?.epoch !== before?.epoch) this.#dropVoided(name, group);
     this.#dropPages(name, group, pageOf(before?.cursor ?? 0), pageOf(position?.cursor ?? 0));
     this.#endChange(name, group);
+    this.onFinished?.(name, before?.cursor ?? 0, position?.cursor ?? 0);
     return true;
   }
 

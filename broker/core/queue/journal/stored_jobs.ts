@@ -16,9 +16,11 @@ import {
   PREFIX,
   PUBLISHED_IDS_KEY,
   PUBLISHED_IDS_VERSION,
+  resultTtlMsOf,
 } from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings } from "./job_format.ts";
 import { StoredDependencies } from "./stored_dependencies.ts";
+import { OUTPUT_HORIZON_KEY, StoredOutputs } from "./stored_outputs.ts";
 import { StoredSchedules } from "./stored_schedules.ts";
 import { TimerQueue } from "./timer_queue.ts";
 import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
@@ -35,6 +37,8 @@ export class StoredJobs {
   expiredBelow = 0;
   /** Queue settings by group name. */
   readonly settings = new Map<string, QueueSettings>();
+  /** The name of each group of final runs, by the name of the group that it follows. */
+  readonly finals = new Map<string, string>();
   /** The settings of the groups that are or were ordered or filtered, by group name. */
   readonly delivery = new Map<string, DeliverySettings>();
   readonly rates = new Map<string, StoredRate>();
@@ -48,6 +52,7 @@ export class StoredJobs {
   readonly moved: SortedRows<readonly [offset: number, bytes: number]> = new SortedRows(2);
   movedBytes = 0;
   readonly steps: StoredSteps = new StoredSteps();
+  readonly outputs: StoredOutputs = new StoredOutputs();
   readonly dependencies: StoredDependencies = new StoredDependencies();
   /** The journal entries that record recent deliveries for per-key rate limits, by journal key. */
   readonly deliveries = new Map<string, Uint8Array>();
@@ -69,6 +74,22 @@ export class StoredJobs {
    */
   get recordedFrom(): number {
     return this.checkpoint?.recorded ?? Infinity;
+  }
+
+  /** The settings that decide what a group retains. Final runs take those of their jobs' group. */
+  retentionOf(group: string): QueueSettings | undefined {
+    const own = this.settings.get(group);
+    return own?.follows === undefined ? own : this.settings.get(own.follows);
+  }
+
+  /** Whether retention spares a group's unfinished and dead jobs. */
+  keeps(group: string): boolean {
+    return this.retentionOf(group)?.keep ?? false;
+  }
+
+  /** How long a group's outcomes are stored. */
+  resultTtlMs(group: string): number {
+    return resultTtlMsOf(this.retentionOf(group));
   }
 
   /** Makes finished jobs below `offset` that have no outcome report `expired`, not `completed`. */
@@ -97,6 +118,7 @@ export class StoredJobs {
     if (key.startsWith(PREFIX.history)) this.history.apply(key, value);
     else if (key.startsWith(PREFIX.outcome)) this.#applyOutcome(key, value !== null);
     else if (key.startsWith(PREFIX.step)) this.steps.apply(key, value);
+    else if (key.startsWith(PREFIX.output)) this.outputs.apply(key, value);
     else if (key.startsWith(PREFIX.dependency)) this.dependencies.apply(key, value);
     else if (key.startsWith(PREFIX.deliveries)) {
       if (value === null) this.deliveries.delete(key);
@@ -114,6 +136,10 @@ export class StoredJobs {
       setJson(this.rates, key.slice(PREFIX.rate.length), value);
     } else if (key.startsWith(PREFIX.settings)) {
       setJson(this.settings, key.slice(PREFIX.settings.length), value);
+      this.finals.clear();
+      for (const [name, { follows }] of this.settings) {
+        if (follows !== undefined) this.finals.set(follows, name);
+      }
     } else if (key.startsWith(PREFIX.delivery)) {
       const group = key.slice(PREFIX.delivery.length);
       if (value === null) this.delivery.delete(group);
@@ -122,6 +148,8 @@ export class StoredJobs {
       const { priorities, expired } = this.checkpoint = decodeJson<Checkpoint>(value);
       this.hasPriorities ||= priorities;
       this.expiredBelow = Math.max(this.expiredBelow, expired);
+    } else if (key === OUTPUT_HORIZON_KEY && value !== null) {
+      this.outputs.horizonMs = decodeJson<{ ended_ms: number }>(value).ended_ms;
     } else if (key === PUBLISHED_IDS_KEY && value?.[0] === PUBLISHED_IDS_VERSION) {
       this.hasPublishedIds = true;
     } else return false;
