@@ -95,3 +95,53 @@ Deno.test("a namespace administrator sees and grants only within the namespace",
     "role:app stream.publish:stream:t1/ns/*",
   ]);
 });
+
+/** Sends requests about policies and groupings as an administrator of the whole tenant. */
+async function rbacAdministrator(): Promise<
+  (method: string, name: string, body?: unknown) => ReturnType<TestApi["ask"]>
+> {
+  const api = await TestApi.open();
+  const actions = ["rbac.view", "rbac.policy.manage", "rbac.assignment.manage"];
+  const token = await api.token("t1", ...actions.map((each) => `${each}:tenant:t1`));
+  return (method, name, body) => api.ask(`${method} ${TENANT}/rbac/${name}`, token, body);
+}
+
+Deno.test("a role's assignments stay listed and removable after its last policy", async () => {
+  const ask = await rbacAdministrator();
+  const policy = { subject: "role:app", object: "stream:t1/ns/*", action: "stream.publish" };
+  const grouping = { user: "p:x", role: "role:app" };
+  await ask("POST", "policies", policy);
+  await ask("POST", "groupings", grouping);
+  await ask("DELETE", "policies", policy);
+  assertEquals((await ask("GET", "groupings")).body, [grouping]);
+  assertEquals((await ask("DELETE", "groupings", grouping)).status, 204);
+});
+
+Deno.test("the refusal to assign a role without a policy names the cause", async () => {
+  const ask = await rbacAdministrator();
+  const { status, body } = await ask("POST", "groupings", { user: "p:x", role: "role:new" });
+  assertEquals([status, body.message], [403, "role role:new has no policy: add one first"]);
+});
+
+Deno.test("a policy is refused if its action does not apply to its object", async () => {
+  const ask = await rbacAdministrator();
+  const statuses = {
+    "cache.read stream:t1/ns/*": 400,
+    "cache.write group:t1/ns/s/g": 400,
+    "stream.publish cache:t1/ns/c": 400,
+    "group.consume cache:t1/ns/*": 400,
+    "group.consume stream:t1/ns/s": 204,
+    "cache.read cache:t1/ns/c/key": 204,
+    "rbac.view cache:t1/ns/c": 204,
+  };
+  const policyOf = (text: string) => {
+    const [action, object] = text.split(" ");
+    return { subject: "role:app", action, object };
+  };
+  for (const [text, status] of Object.entries(statuses)) {
+    assertEquals((await ask("POST", "policies", policyOf(text))).status, status, text);
+  }
+  // One that is already stored can be removed, so a removal is not validated.
+  const removal = await ask("DELETE", "policies", policyOf("cache.read stream:t1/ns/*"));
+  assertEquals(removal.status, 404);
+});

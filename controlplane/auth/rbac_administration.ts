@@ -55,7 +55,10 @@ export function visiblePolicies(
   return policies.filter((policy) => covers(tenant, scopes, policy));
 }
 
-/** The role assignments whose role has a policy that is visible within `scopes`. */
+/**
+ * The role assignments whose role has a policy that is visible within `scopes`. A viewer of the
+ * whole tenant also sees those of a role without policies of its own, which may gain some later.
+ */
 export function visibleGroupings(
   tenant: string,
   scopes: readonly RbacObject[],
@@ -63,7 +66,9 @@ export function visibleGroupings(
 ): Grouping[] {
   const visible = visiblePolicies(tenant, scopes, policies);
   const roles = new Set(visible.map(({ subject }) => subject));
-  return groupings.filter(({ role }) => roles.has(role));
+  const subjects = new Set(policies.map(({ subject }) => subject));
+  const seesTenant = mayWritePolicy(scopes, { kind: "tenant", tenant, path: [] });
+  return groupings.filter(({ role }) => roles.has(role) || (seesTenant && !subjects.has(role)));
 }
 
 /** A role's policies, including inherited ones. */

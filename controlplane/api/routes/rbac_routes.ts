@@ -4,12 +4,13 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { scopesOf, visibleGroupings, visiblePolicies } from "../../auth/rbac_administration.ts";
-import { formatObject } from "../../auth/rbac_object.ts";
+import { formatObject, parseObject } from "../../auth/rbac_object.ts";
 import type { RbacObject } from "../../auth/rbac_object.ts";
 import { groupingKey, policyKey } from "../../state/commands/auth_commands.ts";
 import type { AuthCommand } from "../../state/command.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, PolicyBody } from "../auth_schemas.ts";
+import { ApiError } from "../errors.ts";
 import { withinTenant } from "../guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
 import type { Page, PageRequest } from "../paging.ts";
@@ -29,6 +30,8 @@ interface Rules<Rule> {
   readonly keyOf: (tenant: string, rule: Rule) => string;
   /** Formats a rule for the audit log. */
   readonly textOf: (rule: Rule) => string;
+  /** Validates a rule that is added. One that is already stored can always be removed. */
+  readonly checkNew?: (rule: Rule) => void;
   readonly visible: (tenant: string, scopes: readonly RbacObject[]) => readonly Rule[];
 }
 
@@ -48,6 +51,7 @@ export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
       "Revoke a permission",
     ],
     keyOf: policyKey,
+    checkNew: refuseMisfit,
     textOf: ({ subject, action, object }) => `${subject} ${action}:${object}`,
     visible: (tenant, scopes) =>
       visiblePolicies(tenant, scopes, rulesOf(tenant).policies) as Policy[],
@@ -68,10 +72,23 @@ export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
   });
 }
 
+/** Refuses an action on caches over a stream or group, and the reverse, since it grants nothing. */
+function refuseMisfit({ action, object }: Policy): void {
+  const kind = parseObject(object)?.kind;
+  const isMisfit = action.startsWith("cache.")
+    ? kind === "stream" || kind === "group"
+    : kind === "cache" && /^(stream|group)\./.test(action);
+  if (!isMisfit) return;
+  const fitting = kind === "cache" ? "stream" : "cache";
+  const message =
+    `${action} does not apply to a ${kind}: name an object that begins with ${fitting}:`;
+  throw new ApiError(400, "validation_error", message);
+}
+
 function addRules<Rule extends Policy | Grouping>(
   app: OpenAPIHono<ApiVariables>,
   context: ApiContext,
-  { name, place, schema, manage, summaries, keyOf, textOf, visible }: Rules<Rule>,
+  { name, place, schema, manage, summaries, keyOf, textOf, checkNew, visible }: Rules<Rule>,
 ): void {
   const route = routesOf(app, context, "Permissions");
   const all = `/v1/tenants/{tenant}/rbac/${place}` as const;
@@ -93,6 +110,7 @@ function addRules<Rule extends Policy | Grouping>(
       body: schema,
     }, async ({ path: { tenant: tenant_id }, body, caller, request }) => {
       request.set("object", textOf(body as Rule));
+      if (change === "add") checkNew?.(body as Rule);
       const scopes = scopesOf(caller.permissions, manage).map(formatObject);
       const command = { op: `${change}_rbac_${name}`, tenant_id, [name]: body, scopes };
       await context.store.write(command as unknown as AuthCommand);

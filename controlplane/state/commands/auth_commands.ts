@@ -147,8 +147,14 @@ function writeGrouping(
     policies: [...state.policies.under([tenant])],
     groupings: [...state.groupings.under([tenant])],
   };
-  if (!may(tenant, objectsOf(command.scopes), grouping.role, rules)) {
-    throw new CommandRefused("forbidden", `you may not assign role ${grouping.role}`);
+  const scopes = objectsOf(command.scopes);
+  const { role } = grouping;
+  if (!may(tenant, scopes, role, rules)) {
+    // Only a role without policies can be unassigned by a caller that may not assign it.
+    const message = mayUnassignRole(tenant, scopes, role, rules)
+      ? `role ${role} has no policy: add one first`
+      : `you may not assign role ${role}`;
+    throw new CommandRefused("forbidden", message);
   }
   const key = groupingKey(tenant, grouping);
   if (adds) state.groupings.set(key, grouping);
