@@ -11,6 +11,8 @@ import { consoleSite, isSameOrigin, refusal } from "./site.ts";
 const REQUEST_HEADERS = ["authorization", "content-type"];
 const RESPONSE_HEADERS = ["content-type", "x-felix-warnings"];
 const READY_TIMEOUT_MS = 3000;
+/** While a request is unanswered, its member is probed at this interval. */
+const PROBE_MS = 1000;
 const BROKER_PATH = "/console/brokers/";
 
 /** The cluster that a local console shows. */
@@ -118,13 +120,15 @@ function sender(urls: readonly string[], client: Deno.HttpClient): Send {
   let at = 0;
   return async (path, init) => {
     const isRead = (init.method ?? "GET") === "GET";
-    const signal = () => path === "/v1/system/ready" ? AbortSignal.timeout(READY_TIMEOUT_MS) : null;
     for (let attempt = 1;; attempt++) {
       const used = at;
       const url = urls[used]!.replace(/\/+$/, "");
       try {
-        const request = { ...init, client, redirect: "manual", signal: signal() } as const;
-        const response = await fetch(url + path, request);
+        const response = await fetchUnlessSilent(url, path, {
+          ...init,
+          client,
+          redirect: "manual",
+        });
         if (response.status === 503) at = (used + 1) % urls.length;
         return response;
       } catch (cause) {
@@ -134,6 +138,32 @@ function sender(urls: readonly string[], client: Deno.HttpClient): Send {
       }
     }
   };
+}
+
+/** Fetches from a member for as long as it answers probes, since a slow answer is no failure. */
+async function fetchUnlessSilent(
+  url: string,
+  path: string,
+  init: RequestInit & { client: Deno.HttpClient },
+): Promise<Response> {
+  const silent = new AbortController();
+  const answered = new AbortController();
+  const probe = async (): Promise<void> => {
+    const signal = AbortSignal.any([answered.signal, AbortSignal.timeout(READY_TIMEOUT_MS)]);
+    try {
+      const response = await fetch(`${url}/v1/system/ready`, { client: init.client, signal });
+      await response.body?.cancel();
+    } catch (error) {
+      if (!answered.signal.aborted) silent.abort(error);
+    }
+  };
+  const timer = setInterval(probe, PROBE_MS);
+  try {
+    return await fetch(url + path, { ...init, signal: silent.signal });
+  } finally {
+    clearInterval(timer);
+    answered.abort();
+  }
 }
 
 async function forward(send: Send, request: Request, path: string): Promise<Response> {
