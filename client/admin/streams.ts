@@ -197,11 +197,11 @@ export function streamsOver(rest: Rest, space: string): Streams {
     ensure: (spec) => ensured(spec, COMPARED, create, () => get(spec.name, spec.namespace)),
     async update(name, patch) {
       checkOptions("streams.update", patch, { ...PATCH, ...FIXED });
-      // The API replaces both retention limits, so fill in the one that the patch omits.
+      // `retentionChanges` spares a limit that another caller changes meanwhile. An older server
+      // ignores it and replaces both limits, so `retention` has the one that the patch omits.
       const retention = patch.retention && { ...(await get(name)).retention, ...patch.retention };
-      return whole(
-        await rest.change("PATCH", pathOf(all(), name), { body: { ...patch, retention } }),
-      );
+      const body = { ...patch, retention, retentionChanges: patch.retention };
+      return whole(await rest.change("PATCH", pathOf(all(), name), { body }));
     },
     delete: async (name) => await rest.change("DELETE", pathOf(all(), name)),
   };
