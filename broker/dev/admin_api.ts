@@ -250,12 +250,17 @@ class ResourceList {
     if (existing === undefined) {
       const { kind, job_retention } = Use.parse(body);
       const isQueue = kind === "Queue" && entry.durable === true;
-      const created = { ...entry, ...isQueue && { job_retention }, as_created: true };
-      await this.#replace(name, { ...created, creation: Date.now() });
+      const created = {
+        ...entry,
+        ...isQueue && { job_retention },
+        as_created: true,
+        creation: Date.now(),
+      };
+      await this.#replace(name, created);
       return this.#respond(created, 201);
     }
-    const { as_created, job_retention } = existing;
-    const repeated = this.#body({ ...entry, as_created, job_retention });
+    const { as_created, job_retention, creation } = existing;
+    const repeated = this.#body({ ...entry, as_created, job_retention, creation });
     if (JSON.stringify(this.#body(existing)) !== JSON.stringify(repeated)) {
       throw new Refused(409, "conflict", `${this.#noun} ${name} exists with other settings`);
     }
@@ -343,6 +348,7 @@ class ResourceList {
       replication_factor: 1,
       consistency: "Leader",
       ...entry.as_created && { as_created: true },
+      ...entry.creation && { incarnation: entry.creation },
     };
     return this.kind === "caches"
       ? { ...common, display_name: name, ...max_bytes && { max_bytes } }
