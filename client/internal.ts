@@ -18,6 +18,7 @@ export { credentialTokens } from "./token/credentials.ts";
 
 // What the console uses, which imports no other package.
 export { offeredCommand, type OfferedWord } from "@felix/wire/internal";
+export { permissionsOf } from "./admin/rbac.ts";
 
 // What only the `felix` command uses.
 export { adminOptionsOf, restOf } from "./admin/admin_client.ts";

@@ -8,6 +8,7 @@ import {
   claimsOf,
   credentialsText,
   parseDevelopment,
+  permissionsOf,
   present,
   readCredentials,
 } from "@felix/client/internal";
@@ -28,24 +29,6 @@ type Place = Omit<Credentials, "name" | "secret">;
 /** The permissions that the broker with this id needs. */
 export function brokerPermissions(node: string): string[] {
   return [`node.manage:node:${node}`, "node.view:cluster:*"];
-}
-
-/**
- * The permissions of one `--allow ACTIONS:OBJECT`. An object without a kind is a stream or cache:
- * `NAME` or `NAMESPACE/NAME`.
- */
-export function permissionsOf(allow: string, tenant: string, namespace: string): string[] {
-  const [, actions, object] = /^([^:]+):(.+)$/.exec(allow) ?? [];
-  if (actions === undefined || object === undefined) {
-    usageError(
-      `--allow takes ACTION:OBJECT, as stream.publish:orders, not ${JSON.stringify(allow)}`,
-    );
-  }
-  return actions.split(",").map((action) => {
-    if (object.includes(":")) return `${action}:${object}`;
-    const kind = action.startsWith("cache.") ? "cache" : "stream";
-    return `${action}:${kind}:${tenant}/${object.includes("/") ? "" : `${namespace}/`}${object}`;
-  });
 }
 
 /** Collects this command's addresses, tenant and CA for a new credentials file. */

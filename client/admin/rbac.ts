@@ -66,6 +66,26 @@ export function rbacOver(rest: Rest): Rights {
   };
 }
 
+/**
+ * The permissions that `ACTIONS:OBJECT` stands for, as `--allow` and the console take it. An object
+ * without a kind is a stream or cache: `NAME` or `NAMESPACE/NAME`.
+ * @throws {InvalidArgumentError} `allow` has another form
+ */
+export function permissionsOf(allow: string, tenant: string, namespace: string): string[] {
+  const [, actions, object] = /^([^:]+):(.+)$/.exec(allow) ?? [];
+  if (actions === undefined || object === undefined) {
+    const message = `--allow takes ACTION:OBJECT, as stream.publish:orders, not ${
+      JSON.stringify(allow)
+    }`;
+    throw new InvalidArgumentError({ message, operation: "command line" });
+  }
+  return actions.split(",").map((action) => {
+    if (object.includes(":")) return `${action}:${object}`;
+    const kind = action.startsWith("cache.") ? "cache" : "stream";
+    return `${action}:${kind}:${tenant}/${object.includes("/") ? "" : `${namespace}/`}${object}`;
+  });
+}
+
 /** Such a grant would add nothing (spec/auth.md §15). */
 function refuseCredential(subject: unknown, operation: string): void {
   if (typeof subject !== "string" || !subject.startsWith("credential:")) return;

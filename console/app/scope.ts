@@ -1,9 +1,9 @@
 // Context for every page: the clients, bound to the current namespace.
 
 import type { FelixClient, NamespaceView } from "@felix/client";
-import type { AdminClient } from "@felix/client/admin";
+import type { AdminClient, IssuedCredential } from "@felix/client/admin";
 import type { OfferedWord } from "@felix/client/internal";
-import { type Context, createContext } from "preact";
+import { type Context, createContext, type JSX } from "preact";
 import { useContext } from "preact/hooks";
 import type { Need } from "./session/permissions.ts";
 
@@ -23,6 +23,14 @@ export interface Scope {
   readonly can: (need: Need) => boolean;
   /** Shows a short message. */
   readonly notify: (message: string) => void;
+  /** Shows a dialog until it calls `close`, whatever becomes of the view that opened it. */
+  readonly showDialog: (render: (close: () => void) => JSX.Element) => void;
+  /** Shows the new secret of the credential `name` until the user hides it; `null` hides it. */
+  readonly showSecret: (name: string, issued: IssuedCredential | null) => void;
+  /** The filters and position in the URL. `setParameters` changes them. */
+  readonly parameters: URLSearchParams;
+  /** Whether the last check reached no broker. */
+  readonly isDisconnected: boolean;
 }
 
 /** The Preact context through which the app shell provides the `Scope`. */

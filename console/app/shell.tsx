@@ -1,9 +1,11 @@
 // The layout around every page: navigation, namespace, connection state and notifications.
 
+import type { IssuedCredential } from "@felix/client/admin";
 import { UnsupportedError } from "@felix/client/errors";
-import type { JSX } from "preact";
+import { Fragment, type JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { offeredCommand } from "@felix/client/internal";
+import { Secret } from "./cluster/secret.tsx";
 import { PAGES } from "./pages.ts";
 import { href, parseRoute, type Route } from "./route.ts";
 import { type Scope, ScopeContext, useScope } from "./scope.ts";
@@ -23,9 +25,11 @@ export function Shell(
 ): JSX.Element {
   const route = useRoute(session.namespace);
   const [messages, setMessages] = useState<readonly string[]>([]);
-  const { namespace } = route;
+  const [dialog, setDialog] = useState<JSX.Element | null>(null);
+  const [secrets, setSecrets] = useState<readonly IssuedCredential[]>([]);
+  const { namespace, parameters } = route;
   const granted = useQuery(() => session.granted(), [session], 60_000).data;
-  const clients = useMemo((): Omit<Scope, "can"> => {
+  const clients = useMemo((): Omit<Scope, "can" | "parameters" | "isDisconnected"> => {
     const notify = (message: string): void => {
       setMessages((shown) => [...shown, message]);
       setTimeout(() => setMessages((shown) => shown.slice(1)), MESSAGE_MS);
@@ -39,14 +43,26 @@ export function Shell(
       link: (...parts) => href(namespace, ...parts),
       command: (...words) => offeredCommand([...words, { tenant: session.tenant, namespace }]),
       notify,
+      showDialog(render) {
+        const close = () => setDialog((shown) => shown === opened ? null : shown);
+        const opened = <Fragment key={performance.now()}>{render(close)}</Fragment>;
+        setDialog(opened);
+      },
+      showSecret(name, issued) {
+        setSecrets((shown) => shown.filter(({ credential }) => credential.name !== name));
+        if (issued !== null) setSecrets((shown) => [issued, ...shown]);
+      },
     };
   }, [session, namespace]);
+  const connection = useQuery(() => checkConnection(session), [session], 3000);
+  const isDisconnected = connection.error !== undefined &&
+    diagnose(connection.error).kind !== "forbidden";
   const scope = useMemo((): Scope => ({
     ...clients,
     can: (need) => granted !== undefined && allows(granted, clients, need),
-  }), [clients, granted]);
-  const connection = useQuery(() => checkConnection(session), [session], 3000);
-  const isDisconnected = connection.error && diagnose(connection.error).kind !== "forbidden";
+    parameters,
+    isDisconnected,
+  }), [clients, granted, parameters, isDisconnected]);
   const page = PAGES.find(({ path }) => path === route.page);
   useEffect(() => {
     document.title = [route.rest[0], page?.title, "Felix"].filter(Boolean).join(" · ");
@@ -85,8 +101,16 @@ export function Shell(
         </header>
         <main class="stack" key={href(namespace, route.page, route.rest[0] ?? "")}>
           {isDisconnected && <Problem error={connection.error!} />}
+          {secrets.map((issued) => (
+            <Secret
+              key={issued.secret}
+              issued={issued}
+              onHide={() => scope.showSecret(issued.credential.name, null)}
+            />
+          ))}
           {page === undefined ? <NoSuchPage /> : <page.View rest={route.rest} />}
         </main>
+        {dialog}
         <div class="toast" role="status">
           {messages.map((message, at) => <p key={at}>{message}</p>)}
         </div>
@@ -103,7 +127,7 @@ function useRoute(defaultNamespace: string): Route {
     addEventListener("hashchange", changed);
     return () => removeEventListener("hashchange", changed);
   }, []);
-  return parseRoute(hash, defaultNamespace);
+  return useMemo(() => parseRoute(hash, defaultNamespace), [hash, defaultNamespace]);
 }
 
 /**

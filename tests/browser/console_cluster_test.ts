@@ -91,13 +91,28 @@ testWith("chromium", "the console shows and manages a cluster", async (test) => 
     await reader.sees("the credential is not valid");
   });
 
+  await test.step("permissions are read as by the command, and a new secret stays", async () => {
+    await tab.go("cluster/credentials");
+    await tab.act("Create credential", "--allow 'stream.read,group.read:*'", {
+      fields: { Name: "viewer", Permissions: "stream.read,group.read:*" },
+    });
+    await tab.sees(/group\.read:stream:\S+\/default\/\*/, tab.row("viewer"));
+    await tab.click("Revoke", tab.row("viewer"));
+    await tab.sees("its tokens within seconds");
+    await tab.click("Close");
+    await tab.go("streams");
+    await tab.sees("Create stream");
+    await tab.sees("Secret of viewer");
+    await tab.click("Hide");
+  });
+
   await test.step("policies and roles are added and removed", async () => {
     await tab.go("cluster/permissions");
     await tab.act("Add policy", "felix rbac policy create role:app stream.publish", {
       fields: { Subject: "role:app", Action: "stream.publish" },
     });
     await tab.act("Assign role", "felix rbac grouping create alice role:app", {
-      fields: { Principal: "alice", Role: "role:app" },
+      fields: { Principal: "alice ", Role: "role:app" },
     });
     await tab.audit();
     for (const text of ["alice", "role:app"]) {
@@ -110,6 +125,9 @@ testWith("chromium", "the console shows and manages a cluster", async (test) => 
     await tab.go("cluster/moves");
     await tab.sees("No shard is moving");
     await tab.go("cluster");
+    await tab.click("Drain");
+    await tab.sees("This is the last live broker");
+    await tab.click("Close");
     await tab.act("Drain", "felix node drain node-1");
     await tab.sees("draining", tab.row("node-1"));
     await tab.audit();

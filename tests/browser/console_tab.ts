@@ -2,7 +2,13 @@
 
 import { assertEquals } from "@std/assert";
 import axe from "axe-core";
-import { type Browser, chromium, type Locator, type Page } from "playwright-core";
+import {
+  type Browser,
+  type BrowserContext,
+  chromium,
+  type Locator,
+  type Page,
+} from "playwright-core";
 import { locate } from "../deploy/program.ts";
 import { poll } from "../support/poll.ts";
 
@@ -47,6 +53,13 @@ export class ConsoleTab implements AsyncDisposable {
 
   static async open(browser: Browser, url: string): Promise<ConsoleTab> {
     const tab = new ConsoleTab(await browser.newPage({ ignoreHTTPSErrors: true }));
+    await tab.page.goto(url);
+    return tab;
+  }
+
+  /** Opens a tab that shares its storage with the other tabs of `context`. */
+  static async openIn(context: BrowserContext, url: string): Promise<ConsoleTab> {
+    const tab = new ConsoleTab(await context.newPage());
     await tab.page.goto(url);
     return tab;
   }

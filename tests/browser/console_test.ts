@@ -149,14 +149,17 @@ async function jobActions({ tab, client }: Setting): Promise<void> {
   await tab.go("queues/mail/workers/cancelled");
   await tab.lists([`reused (0@0~${origin})`]);
 
-  // A job's dialog closes when a newer job reuses that job's id.
+  // A job's dialog stays with its job when a newer job reuses that job's id.
   await tab.go("queues/mail/workers/waiting");
   await tab.click("Discard", tab.row("second"));
   await tab.sees(`felix job cancel mail '0@1~${origin}'`);
   await queue.job("reused").cancel();
   await queue.add("third", { id: "reused" });
   await tab.sees("third");
-  assertEquals(await tab.page.getByRole("dialog").count(), 0);
+  await tab.sees(`felix job cancel mail '0@1~${origin}'`);
+  await tab.click("Discard", tab.page.getByRole("dialog"));
+  await tab.page.getByRole("dialog").waitFor({ state: "detached" });
+  assertEquals((await queue.job("reused").info())?.state, "waiting");
 
   {
     const onError = () => ({ nack: { delayMs: 3_600_000 } });

@@ -1,13 +1,16 @@
-// One cache: its keys by prefix, live, with put and delete.
+// One cache: its keys by prefix, live, with put, edit and delete.
 
 import type { CacheHandle, WatchItem } from "@felix/client";
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { setParameters } from "../route.ts";
 import { useScope } from "../scope.ts";
-import { Action, flag } from "../ui/action.tsx";
+import { Action, flag, refuseInput } from "../ui/action.tsx";
 import { ifOffered } from "../ui/diagnosis.ts";
 import { type Feed, useFeed } from "../ui/feed.ts";
-import { count, duration, size } from "../ui/format.ts";
+import { FilterField } from "../ui/filter_field.tsx";
+import { count, duration, exactSize, type PayloadFormat, size } from "../ui/format.ts";
+import { Incarnation } from "../ui/incarnation.tsx";
 import { Badge, Card, Clipped, Facts, Heading } from "../ui/layout.tsx";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
@@ -15,6 +18,7 @@ import { Empty, Loading, Problem } from "../ui/states.tsx";
 import { PAGE_ROWS } from "../ui/page_size.ts";
 import { Pager, Table } from "../ui/table.tsx";
 import { type Entry, KeyPage } from "./key_page.ts";
+import { bytesOf, editable } from "./value_form.ts";
 
 /** The field for a cache's size limit. */
 export const MAX_BYTES = {
@@ -37,61 +41,21 @@ async function follow(cache: CacheHandle, prefix: string, page: KeyPage): Promis
   return watch ?? { async *[Symbol.asyncIterator]() {}, close: () => Promise.resolve() };
 }
 
-/** Returns the current time in milliseconds, and re-renders the view every second. */
-function useNowMs(): number {
+/** Redraws the view every second. */
+function useSeconds(): void {
   const [, tick] = useState(0);
   useEffect(() => {
     const timer = setInterval(() => tick(Date.now()), 1000);
     return () => clearInterval(timer);
   }, []);
-  return Date.now();
 }
 
-/** The keys of the cache `name`. */
+/** The page of the cache `name`. */
 export function CachePage({ name }: { name: string }): JSX.Element {
   const { admin, data, link, command } = useScope();
-  // `starts` holds, for each page visited so far, the key that the page starts after.
-  const [{ prefix, starts }, setPlace] = useState({ prefix: "", starts: [] as string[] });
-  const [format, formatControl] = useFormat();
-  const nowMs = useNowMs();
   const cache = async () => (await data()).cache(name);
+  const settings = useQuery(() => admin.caches.get(name), []);
   const stats = useQuery(async () => await (await cache()).stats(), [name]);
-  const page = useMemo(() => new KeyPage(starts.at(-1), PAGE_ROWS), [prefix, starts]);
-  const { isOpen, error } = useFeed(
-    async () => follow(await cache(), prefix, page),
-    (item) => {
-      if (item.type === "change") page.apply(item);
-      // After a resnapshot the watch may have missed deletions, so list the page's keys again.
-      if (item.type === "resnapshot") setPlace({ prefix, starts: [...starts] });
-    },
-    [page],
-  );
-  const { isLoaded, next } = page;
-  const timeLeft = ({ expiresAt }: Entry) =>
-    expiresAt ? duration(expiresAt.getTime() - nowMs) : expiresAt === null ? "no expiry" : "–";
-  const remove = ({ key }: Entry) => (
-    <Action
-      label="Delete"
-      needs={[["cache.write", name, key]]}
-      title={`Delete ${key}?`}
-      tone="danger"
-      command={() => command("cache", "del", name, key)}
-      run={async () => (await cache()).delete(key).then(() => `Deleted ${key}`)}
-      onDone={() => page.apply({ key, value: null, expiresAt: null })}
-    />
-  );
-  const tools = (
-    <>
-      {isOpen && <Badge tone="good">Live</Badge>}
-      <input
-        type="search"
-        aria-label="Key prefix"
-        placeholder="Key prefix, then Enter"
-        onChange={({ currentTarget }) => setPlace({ prefix: currentTarget.value, starts: [] })}
-      />
-      {formatControl}
-    </>
-  );
   return (
     <>
       <Heading title={name} parent={{ title: "Caches", href: link("caches") }}>
@@ -100,7 +64,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
           needs={[["cache.write", name]]}
           title={`Put a key in ${name}`}
           tone="primary"
-          effect="An existing value is replaced."
+          effect="The text replaces an existing value and its expiry. Edit keeps the expiry."
           fields={{
             key: { label: "Key" },
             value: { label: "Value", kind: "lines", isOptional: true },
@@ -125,53 +89,168 @@ export function CachePage({ name }: { name: string }): JSX.Element {
           label="Limit size"
           needs={[["cache.manage", name]]}
           title={`Limit the size of ${name}`}
-          fields={{ maxBytes: { ...MAX_BYTES, initial: stats.data?.maxBytes ?? "" } }}
+          isEdit
+          fields={{ maxBytes: { ...MAX_BYTES, initial: settings.data?.maxBytes ?? "" } }}
           command={({ maxBytes }) =>
             command("cache", "update", name, flag("max-bytes", maxBytes || "0"))}
           run={async ({ maxBytes }) => {
             await admin.caches.update(name, { maxBytes: Number(maxBytes) || null });
             return `Changed the size limit of ${name}`;
           }}
-          onDone={stats.reload}
-        />
-      </Heading>
-      {stats.data && (
-        <Facts
-          facts={{
-            Entries: count(stats.data.entries),
-            Size: size(stats.data.bytes),
-            "Size limit": stats.data.maxBytes === null ? "none" : size(stats.data.maxBytes),
-            Hits: count(stats.data.hits),
-            Misses: count(stats.data.misses),
-            Evictions: count(stats.data.evictions),
+          onDone={() => {
+            settings.reload();
+            stats.reload();
           }}
         />
-      )}
-      <Card title="Keys" tools={tools}>
-        {error && <Problem error={error} />}
-        {!isLoaded ? !error && <Loading /> : (
-          <Table
-            label="Keys"
-            rows={page.entries(nowMs)}
-            rowKey={({ key }) => key}
-            empty={<Empty title="No keys here" advice="Put one, or change the prefix." />}
-            columns={[
-              ["Key", ({ key }) => <Clipped text={key} />],
-              ["Value", ({ value }) => <Payload bytes={value!} format={format} />, "wide"],
-              ["Time left", timeLeft, "number"],
-              ["Actions", remove, "actions"],
-            ]}
+      </Heading>
+      <Incarnation noun="cache" query={settings}>
+        {stats.data && (
+          <Facts
+            facts={{
+              Entries: count(stats.data.entries),
+              Size: size(stats.data.bytes),
+              "Size limit": stats.data.maxBytes === null ? "none" : exactSize(stats.data.maxBytes),
+              Hits: count(stats.data.hits),
+              Misses: count(stats.data.misses),
+              Evictions: count(stats.data.evictions),
+            }}
           />
         )}
-        {(starts.length > 0 || next !== undefined) && (
-          <Pager
-            text={`Page ${starts.length + 1}`}
-            previous={starts.length > 0 &&
-              (() => setPlace({ prefix, starts: starts.slice(0, -1) }))}
-            next={next !== undefined && (() => setPlace({ prefix, starts: [...starts, next] }))}
-          />
-        )}
-      </Card>
+        <Keys name={name} />
+      </Incarnation>
     </>
+  );
+}
+
+/** Replaces the value that a row shows, and keeps its expiry. */
+function EditValue({ name, entry, remainingMs, format }: {
+  name: string;
+  entry: Entry;
+  remainingMs: number | null | undefined;
+  format: PayloadFormat;
+}): JSX.Element {
+  const { data, command } = useScope();
+  const { key, value: shown } = entry;
+  const [form, initial] = useMemo(() => editable(shown!, format), [shown, format]);
+  const ttlMs = remainingMs === undefined ? "MS" : remainingMs ?? false;
+  return (
+    <Action
+      label="Edit"
+      needs={[["cache.write", name, key]]}
+      title={`Edit ${key}`}
+      effect="The key keeps its expiry. Nothing is written if its value has changed meanwhile."
+      isEdit
+      fields={{ value: { label: `Value as ${form}`, kind: "lines", initial, isOptional: true } }}
+      command={({ value }) =>
+        command("cache", "put", name, key, form === "text" ? value : { file: "FILE" }, {
+          "ttl-ms": ttlMs,
+        })}
+      run={async ({ value }) => {
+        const bytes = bytesOf(value, form);
+        const cache = (await data()).cache(name);
+        const stored = await cache.entry(key);
+        const outdated =
+          `${key} was changed or removed meanwhile. Close this, and look at it again.`;
+        if (stored === null || stored.value.toHex() !== shown!.toHex()) refuseInput(outdated);
+        if (stored.remainingMs === undefined) {
+          refuseInput("The broker does not report the key's expiry. Upgrade it, or use Put.");
+        }
+        const options = {
+          logId: stored.logId,
+          ...stored.remainingMs && { ttlMs: stored.remainingMs },
+        };
+        if (await cache.putIf(key, bytes, stored.version, options) === null) refuseInput(outdated);
+        return `Stored ${key}`;
+      }}
+      onDone={() => {}}
+    />
+  );
+}
+
+function Keys({ name }: { name: string }): JSX.Element {
+  const { data, command, parameters } = useScope();
+  const prefix = parameters.get("prefix") ?? "";
+  // For each page visited so far, the key that the page starts after.
+  const starts = parameters.getAll("after");
+  const [snapshots, setSnapshots] = useState(0);
+  const [format, formatControl] = useFormat();
+  useSeconds();
+  const cache = async () => (await data()).cache(name);
+  const page = useMemo(() => new KeyPage(starts.at(-1), PAGE_ROWS), [
+    prefix,
+    starts.at(-1),
+    snapshots,
+  ]);
+  useQuery(async () => page.measureClock(await cache()), [page], 500, (isMeasured) => isMeasured);
+  const { isOpen, error } = useFeed(
+    async () => follow(await cache(), prefix, page),
+    (item) => {
+      if (item.type === "change") page.apply(item);
+      // After a resnapshot the watch may have missed deletions, so list the page's keys again.
+      if (item.type === "resnapshot") setSnapshots((last) => last + 1);
+    },
+    [page],
+  );
+  const { isLoaded, next } = page;
+  const timeLeft = (entry: Entry) => {
+    const ms = page.remainingMs(entry);
+    if (ms === null) return "no expiry";
+    return ms === undefined ? "–" : duration(Math.max(0, ms));
+  };
+  const remove = ({ key }: Entry) => (
+    <Action
+      label="Delete"
+      needs={[["cache.write", name, key]]}
+      title={`Delete ${key}?`}
+      tone="danger"
+      command={() => command("cache", "del", name, key)}
+      run={async () => (await cache()).delete(key).then(() => `Deleted ${key}`)}
+      onDone={() => page.apply({ key, value: null, expiresAt: null })}
+    />
+  );
+  const actions = (entry: Entry) => (
+    <>
+      <EditValue name={name} entry={entry} remainingMs={page.remainingMs(entry)} format={format} />
+      {remove(entry)}
+    </>
+  );
+  const tools = (
+    <>
+      {isOpen && <Badge tone="good">Live</Badge>}
+      <FilterField
+        label="Key prefix"
+        placeholder="Key prefix, then Enter"
+        value={prefix}
+        apply={(prefix) => setParameters({ prefix, after: [] })}
+      />
+      {formatControl}
+    </>
+  );
+  return (
+    <Card title="Keys" tools={tools}>
+      {error && <Problem error={error} />}
+      {!isLoaded ? !error && <Loading /> : (
+        <Table
+          label="Keys"
+          rows={page.entries()}
+          rowKey={({ key }) => key}
+          empty={<Empty title="No keys here" advice="Put one, or change the prefix." />}
+          columns={[
+            ["Key", ({ key }) => <Clipped text={key} />],
+            ["Value", ({ value }) => <Payload bytes={value!} format={format} />, "wide"],
+            ["Time left", timeLeft, "number"],
+            ["Actions", actions, "actions"],
+          ]}
+        />
+      )}
+      {(starts.length > 0 || next !== undefined) && (
+        <Pager
+          text={`Page ${starts.length + 1}`}
+          previous={starts.length > 0 &&
+            (() => setParameters({ after: starts.slice(0, -1) }))}
+          next={next !== undefined && (() => setParameters({ after: [...starts, next] }))}
+        />
+      )}
+    </Card>
   );
 }

@@ -3,8 +3,8 @@
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action, flag } from "../ui/action.tsx";
-import { Catalog, CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
-import { size } from "../ui/format.ts";
+import { Catalog, CATALOG_REFRESH_MS, createNew } from "../ui/catalog.tsx";
+import { exactSize } from "../ui/format.ts";
 import { Heading } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty } from "../ui/states.tsx";
@@ -40,7 +40,7 @@ function CacheList(): JSX.Element {
           title="Create a cache"
           tone="primary"
           fields={{
-            name: { label: "Name" },
+            name: { label: "Name", kind: "name" },
             shards: {
               label: "Shards",
               kind: "count",
@@ -59,8 +59,7 @@ function CacheList(): JSX.Element {
             )}
           run={async ({ name, shards, maxBytes }) => {
             const limit = Number(maxBytes) > 0 && { maxBytes: Number(maxBytes) };
-            await admin.caches.create({ name, shards: Number(shards), ...limit });
-            return `Created ${name}`;
+            return await createNew(admin.caches, { name, shards: Number(shards), ...limit });
           }}
           onDone={caches.reload}
         />
@@ -81,7 +80,7 @@ function CacheList(): JSX.Element {
               ["Shards", ({ shards }) => shards, "number"],
               ["Replicas", ({ replicationFactor }) => replicationFactor, "number"],
               ["Consistency", ({ consistency }) => consistency],
-              ["Size limit", ({ maxBytes }) => maxBytes ? size(maxBytes) : "none", "number"],
+              ["Size limit", ({ maxBytes }) => maxBytes ? exactSize(maxBytes) : "none", "number"],
               ["Actions", remove, "actions"],
             ]}
           />

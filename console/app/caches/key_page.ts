@@ -12,7 +12,9 @@ export interface Entry {
   readonly key: string;
   /** The value; `null` if the key was deleted. */
   readonly value: Uint8Array | null;
-  /** Expiry time; `null` if the key never expires, `undefined` if unknown. */
+  /** The offset of the put, which is the entry's version; absent if unknown. */
+  readonly offset?: bigint;
+  /** Expiry time on the broker's clock; `null` if the key never expires, `undefined` if unknown. */
   readonly expiresAt: Date | null | undefined;
 }
 
@@ -25,6 +27,8 @@ export class KeyPage {
   readonly #after: string | undefined;
   readonly #limit: number;
   readonly #entries = new Map<string, Entry>();
+  /** How far the broker's clock is ahead of the browser's; `undefined` until it is measured. */
+  #clockAheadMs: number | undefined;
 
   constructor(after: string | undefined, limit: number) {
     this.#after = after;
@@ -32,8 +36,33 @@ export class KeyPage {
   }
 
   /** The entries that have not expired, by key. */
-  entries(nowMs: number): Entry[] {
-    return this.#sorted().filter(({ expiresAt }) => !expiresAt || expiresAt.getTime() > nowMs);
+  entries(): Entry[] {
+    return this.#sorted().filter((entry) => (this.remainingMs(entry) ?? Infinity) > 0);
+  }
+
+  /** The time that an entry has left; `null` if it never expires, `undefined` if unknown. */
+  remainingMs({ expiresAt }: Entry): number | null | undefined {
+    if (!expiresAt) return expiresAt;
+    if (this.#clockAheadMs === undefined) return undefined;
+    return expiresAt.getTime() - Date.now() - this.#clockAheadMs;
+  }
+
+  /**
+   * Measures the broker's clock by the remaining time of one expiring entry; resolves to whether it
+   * could. A read counts as a hit and delays the key's eviction, so the others are not read.
+   */
+  async measureClock(cache: CacheHandle): Promise<boolean> {
+    const expiring = this.#sorted().filter(({ expiresAt }) => expiresAt);
+    const shown = expiring.sort((one, other) => +other.expiresAt! - +one.expiresAt!)[0];
+    if (shown === undefined) return false;
+    const stored = await cache.entry(shown.key);
+    if (stored === null && this.#entries.get(shown.key) === shown) this.#entries.delete(shown.key);
+    if (stored === null || stored.version !== shown.offset) return false;
+    // Assume that the clocks agree if the broker reports no remaining time.
+    this.#clockAheadMs = stored.remainingMs
+      ? +shown.expiresAt! - stored.remainingMs - Date.now()
+      : 0;
+    return true;
   }
 
   /**

@@ -12,7 +12,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 
 /** Warning that revoking a permission does not affect issued tokens. */
-export const TOKENS_LAST = "Tokens that were already issued work until they expire.";
+const TOKENS_LAST = "Tokens that were already issued work until they expire.";
 
 /** The tenant's policies and role assignments. */
 export function Permissions(): JSX.Element {
@@ -35,9 +35,9 @@ function Policies(): JSX.Element {
       needs={[["rbac.policy.manage"]]}
       title="Add a policy"
       fields={{
-        subject: { label: "Subject", hint: "For example role:app" },
-        action: { label: "Action", hint: "For example stream.publish" },
-        object: { label: "Object", initial: `stream:${tenant}/${namespace}/*` },
+        subject: { label: "Subject", kind: "name", hint: "For example role:app" },
+        action: { label: "Action", kind: "name", hint: "For example stream.publish" },
+        object: { label: "Object", kind: "name", initial: `stream:${tenant}/${namespace}/*` },
       }}
       command={(policy) => command("create", policy)}
       run={(policy) => rbac.addPolicy(policy).then(() => "Added the policy")}
@@ -90,8 +90,8 @@ function Roles(): JSX.Element {
       needs={[["rbac.assignment.manage"]]}
       title="Assign a role"
       fields={{
-        user: { label: "Principal" },
-        role: { label: "Role", hint: "For example role:app" },
+        user: { label: "Principal", kind: "name" },
+        role: { label: "Role", kind: "name", hint: "For example role:app" },
       }}
       command={(grouping) => command("create", grouping)}
       run={(grouping) => rbac.addGrouping(grouping).then(() => "Assigned the role")}

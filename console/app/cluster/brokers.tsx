@@ -67,7 +67,11 @@ export function Brokers(): JSX.Element {
                 ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,
                 "number",
               ],
-              ["Actions", (info) => <BrokerAction info={info} onDone={nodes.reload} />, "actions"],
+              [
+                "Actions",
+                (info) => <BrokerAction info={info} all={machinesOf(rows)} onDone={nodes.reload} />,
+                "actions",
+              ],
             ]}
           />
         )}
@@ -92,10 +96,16 @@ function stateOf(machine: Machine): JSX.Element {
 }
 
 function BrokerAction(
-  { info, onDone }: { info: Machine; onDone: () => void },
+  { info, all, onDone }: { info: Machine; all: readonly Machine[]; onDone: () => void },
 ): JSX.Element {
   const { admin } = useScope();
   const { nodeId, status: { lifecycle } } = info.node;
+  const isLast = !all.some(({ node }) =>
+    node.nodeId !== nodeId && node.status.lifecycle === "live"
+  );
+  const moves = isLast
+    ? "This is the last live broker. Its shards cannot move, and no new shard can be placed."
+    : "Its shards move to other brokers. It serves them until they have moved.";
   return (
     <>
       {lifecycle === "live" && (
@@ -104,7 +114,7 @@ function BrokerAction(
           needs={[["node.manage", nodeId]]}
           title={`Drain ${nodeId}?`}
           tone="danger"
-          effect={"Its shards move to other brokers. It serves them until they have moved." +
+          effect={moves +
             (info.workers.length > 0 ? " The other workers of this machine are drained too." : "")}
           command={() => offeredCommand(["node", "drain", nodeId])}
           run={() => admin.nodes.drain(nodeId).then(() => `Draining ${nodeId}`)}

@@ -26,7 +26,7 @@ export interface Evidence {
 }
 
 const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
-const URGENCY = { bad: 0, warn: 1, plain: 2 } as const;
+const URGENCY = { cause: 0, bad: 1, warn: 2, lastResort: 3, plain: 4 } as const;
 
 export function findingsOf(evidence: Evidence): Finding[] {
   const { namespace, reported, nodes, states, nowMs, shards, groups, failures } = evidence;
@@ -114,7 +114,14 @@ export function findingsOf(evidence: Evidence): Finding[] {
     })),
   ];
   return findings.filter((finding) => finding !== false)
-    .sort((one, other) => URGENCY[one.tone] - URGENCY[other.tone]);
+    .sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** By urgency, except that a cause precedes its effects, and advice that loses data follows. */
+function rankOf({ kind, tone, remedy, command = "" }: Finding): number {
+  if (kind === "Broker down") return URGENCY.cause;
+  const losesData = `${remedy} ${command}`.includes(" shard abandon ");
+  return losesData ? URGENCY.lastResort : URGENCY[tone];
 }
 
 /** Capitalizes the first word, unless it is an id such as `node-1`. */

@@ -45,8 +45,8 @@ Deno.test("problems are sorted by urgency, and a leaderless shard is listed only
     nowMs: 0,
   });
   assertEquals(findings.map(({ kind, text }) => `${kind}: ${text}`), [
-    "No leader: 1 shard of shop/audit",
     "Broker down: broker-2",
+    "No leader: 1 shard of shop/audit",
     "Under-replicated: 2 shards of shop/orders",
     "Blocked group: 1 blocking record in orders / billing",
     "Growing lag: 4 unfinished records in orders / billing",
@@ -72,5 +72,35 @@ Deno.test("problems from the control plane are shown, without duplicate disk war
     "bad Disk full: The disk of a is full",
     "bad Corruption: 1 damaged log on a",
     "plain Few machines: node-1 is alone",
+  ]);
+});
+
+Deno.test("a stopped broker is listed first, and advice that loses data last", () => {
+  const text = { problem: "a problem", advice: "some advice" };
+  const findings = findingsOf({
+    namespace: "shop",
+    reported: [
+      {
+        ...text,
+        code: "replicas_lost",
+        severity: "critical",
+        advice: "run felix shard abandon a/0",
+      },
+      { ...text, code: "few_machines", severity: "notice" },
+      { ...text, code: "disk_low", severity: "warning" },
+      { ...text, code: "broker_down", severity: "warning" },
+    ],
+    nodes: [],
+    shards: [],
+    groups: [],
+    failures: new Map(),
+    states: [],
+    nowMs: 0,
+  });
+  assertEquals(findings.map(({ kind }) => kind), [
+    "Broker down",
+    "Disk low",
+    "Replicas lost",
+    "Few machines",
   ]);
 });

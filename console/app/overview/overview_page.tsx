@@ -58,8 +58,8 @@ export function OverviewPage(): JSX.Element {
   });
   const problems = findings.filter(({ tone }) => tone !== "plain");
   const notices = findings.filter(({ tone }) => tone === "plain");
-  const [shown, pager] = usePage(problems);
-  const [shownNotices, noticePager] = usePage(notices);
+  const [shown, pager] = usePage("problems", problems);
+  const [shownNotices, noticePager] = usePage("notices", notices);
   const error = streams.error ?? cluster.error ?? sampling.error;
   const isChecked = cluster.data !== undefined && groups.hasRun && (figures.data || figures.error);
   const checked = `${count(activity.size)} of ${plural(durable?.length ?? 0, "durable stream")}`;

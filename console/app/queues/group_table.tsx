@@ -17,8 +17,16 @@ export function GroupTable(
   { rows, empty }: { rows: readonly RatedGroup[]; empty: ComponentChildren },
 ): JSX.Element {
   const { link } = useScope();
-  const name = ({ stream, group }: RatedGroup) => (
-    <a href={link("queues", stream, group)}>{stream} / {group}</a>
+  const name = ({ stream, group, isPaused }: RatedGroup) => (
+    <>
+      <a href={link("queues", stream, group)}>{stream} / {group}</a>
+      {isPaused && (
+        <>
+          {" "}
+          <Badge tone="warn">Paused</Badge>
+        </>
+      )}
+    </>
   );
   const dead = ({ deadLetters }: RatedGroup) =>
     deadLetters > 0 ? <Badge tone="bad">{count(deadLetters)}</Badge> : 0;

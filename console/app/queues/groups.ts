@@ -16,6 +16,8 @@ export interface GroupSummary {
   readonly blocked?: number;
   /** Job counts by state, if they were requested and the brokers support queues. */
   readonly counts?: JobCounts | null;
+  /** Whether the queue is paused; known only with `counts`. */
+  readonly isPaused?: boolean;
 }
 
 /** The groups of a stream, by name. */
@@ -38,12 +40,31 @@ export async function groupsOf(view: NamespaceView, stream: string): Promise<Gro
   });
 }
 
-/** The groups of a stream, with their `counts`. */
+/** The groups of a stream, with their `counts` and `isPaused`. */
 export async function countedGroupsOf(
   view: NamespaceView,
   stream: string,
 ): Promise<GroupSummary[]> {
-  return await Promise.all((await groupsOf(view, stream)).map(async (each) => (
-    { ...each, counts: await ifOffered(view.queue(stream, { group: each.group }).counts()) }
-  )));
+  return await Promise.all((await groupsOf(view, stream)).map(async (each) => {
+    const queue = view.queue(stream, { group: each.group });
+    const [counts, settings] = await Promise.all([
+      ifOffered(queue.counts()),
+      ifOffered(queue.settings()),
+    ]);
+    return { ...each, counts, isPaused: settings?.paused ?? false };
+  }));
+}
+
+/** Whether every shard of a stream has answered, and none has the group. */
+export async function lacksGroup(
+  view: NamespaceView,
+  stream: string,
+  group: string,
+): Promise<boolean> {
+  let isPartial = false;
+  const onPartial = (): void => {
+    isPartial = true;
+  };
+  const listed = await ifOffered(view.stream(stream).groups({ onPartial }));
+  return listed !== null && !isPartial && !listed.some((each) => each.group === group);
 }

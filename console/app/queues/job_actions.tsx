@@ -146,6 +146,11 @@ export function JobActions(
     await (await queue.handle()).job(ref)[verb](options)
       ? `${done} ${id}`
       : `Nothing was changed: ${id} is no longer ${state}`;
+  const promote = async (): Promise<string> => {
+    const outcome = await change("promote", "Promoted");
+    const waitsFor = (await (await queue.handle()).job(ref).info())?.waitsFor;
+    return waitsFor === undefined ? outcome : `${id} still waits for the job ${waitsFor}`;
+  };
   return (
     <>
       {state === "dead" && (
@@ -164,9 +169,11 @@ export function JobActions(
           label="Run now"
           needs={queue.needs.change}
           title={`Run ${id} now?`}
-          effect="It is due at once, and runs when a worker is free."
+          effect={job.waitsFor === undefined
+            ? "It is due at once, and runs when a worker is free."
+            : `It is due at once, but runs only after the job ${job.waitsFor} has finished.`}
           command={() => queue.command("job", "promote", ref)}
-          run={() => change("promote", "Promoted")}
+          run={promote}
           onDone={onDone}
         />
       )}

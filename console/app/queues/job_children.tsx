@@ -4,7 +4,8 @@
 import type { JobCall, JobHandle } from "@felix/client";
 import type { Census, ChildState, ParentJob } from "@felix/client/internal";
 import type { JSX } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
+import { setParameters } from "../route.ts";
 import { useScope } from "../scope.ts";
 import { count } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
@@ -43,11 +44,12 @@ export function Children(
 ): JSX.Element {
   const queue = queueIn(useScope(), call.queue, call.group, call.namespace);
   const { data: states, error } = useStates(parentQueue, parent, call);
-  const [filter, setFilter] = useState<ChildState | null>(null);
+  const stateParameter = `children-${call.name}-state`;
+  const filter = useScope().parameters.get(stateParameter) as ChildState | null;
   const all = useMemo(() => Array.from({ length: call.count }, (_, at) => at), [call.count]);
   const byState = useMemo(() => Map.groupBy(states?.keys() ?? [], (at) => states![at]!), [states]);
   const listed = filter === null ? all : byState.get(filter) ?? [];
-  const [page, pager, turnTo] = usePage(listed, "children");
+  const [page, pager, turnTo] = usePage(`children-${call.name}`, listed, "children");
   const children = useQuery(
     async () => {
       const handle = await queue.handle();
@@ -60,7 +62,7 @@ export function Children(
     (rows) => rows.every(({ job }) => isFinal(job?.state)),
   );
   const show = (state: ChildState | null, index = 0): void => {
-    setFilter(state);
+    setParameters({ [stateParameter]: state ?? "" });
     turnTo(index);
   };
   const offered = [...new Set([...byState.keys(), ...filter ? [filter] : []])].sort();

@@ -11,7 +11,7 @@ import { JobActions, SendValue } from "./job_actions.tsx";
 import { Children } from "./job_children.tsx";
 import { Timeline, Waits } from "./job_timeline.tsx";
 import { isFinal, type Job, nameOf, type Queue, queueIn, refOf, TONES } from "./queue.ts";
-import { firstStartOf, waitsOf } from "./timeline.ts";
+import { firstStartOf, lastRunMs, waitsOf } from "./timeline.ts";
 
 /** The page of one job. `id` is the job's id or `ref`. */
 export function JobPage(
@@ -71,8 +71,9 @@ export function JobPage(
 
 function Summary({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
   const scope = useScope();
-  const { parent, waitsFor, progress, addedAt, dueAt, startedAt, finishedAt } = job;
+  const { parent, waitsFor, progress, addedAt, dueAt, finishedAt } = job;
   const firstStart = firstStartOf(job);
+  const tookMs = lastRunMs(job);
   return (
     <Card title="Details">
       <Details
@@ -99,8 +100,7 @@ function Summary({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
           Started: firstStart && time(firstStart),
           [job.state === "parked" ? "Wakes by" : "Due"]: dueAt && time(dueAt),
           Finished: finishedAt && time(finishedAt),
-          "Last run took": startedAt && finishedAt &&
-            duration(Math.max(0, +finishedAt - +startedAt)),
+          "Last run took": tookMs === undefined ? undefined : duration(tookMs),
         }}
       />
     </Card>

@@ -108,7 +108,7 @@ function Time({ at }: { at: Date }): JSX.Element {
 /** Everything that is stored about a job's runs, oldest first. */
 export function Timeline({ queue, job, waits, onDone }: WaitsProps): JSX.Element {
   const all = timelineOf(job);
-  const [moments, pager] = usePage(all, "entries", PAGE_MOMENTS);
+  const [moments, pager] = usePage("timeline", all, "entries", PAGE_MOMENTS);
   const whole = { startMs: +(all[0]?.at ?? 0), endMs: +(job.finishedAt ?? Date.now()) };
   /** Each call of a dead job can be rerun from its last moment. */
   const lastMoments = new Map(all.flatMap((each) => "call" in each ? [[each.call, each]] : []));

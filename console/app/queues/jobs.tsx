@@ -2,10 +2,13 @@
 
 import type { JobState } from "@felix/client";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
-import { count, includes, time } from "../ui/format.ts";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { pageIn, pageText, setParameters } from "../route.ts";
+import { useScope } from "../scope.ts";
+import { FilterField } from "../ui/filter_field.tsx";
+import { includes, payloadIncludes, plural, time } from "../ui/format.ts";
 import { Card, Clipped } from "../ui/layout.tsx";
-import { MAX_SCANNED, PAGE_ROWS } from "../ui/page_size.ts";
+import { PAGE_ROWS } from "../ui/page_size.ts";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -16,29 +19,43 @@ import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
 import { waitsOf } from "./timeline.ts";
 
 const PREVIEW_BYTES = 512;
+const REFRESH_MS = 5000;
+/** A search reports its progress after this many jobs. */
+const PROGRESS_JOBS = 250;
 
-/**
- * Reads one page of jobs, plus one extra job if another page follows. `isPartial` means that the
- * filter reached its scan limit.
- */
+/** One page of jobs, plus one extra job if another page follows. */
+interface Found {
+  readonly rows: readonly Job[];
+  /** Number of jobs that were examined, and of those that matched. */
+  readonly scanned: number;
+  readonly matched: number;
+  readonly isStopped: boolean;
+}
+
+function matches(job: Job, filter: string): boolean {
+  const text = [nameOf(job), job.name, job.key, job.error].join("\n");
+  return includes(text, filter) || payloadIncludes(job.data, filter, job.preview !== undefined);
+}
+
+/** Reads a page of the jobs that match `filter`, or as much of it as it finds until `stop`. */
 async function readJobs(
   queue: Queue,
-  state: JobState,
-  page: number,
-  filter: string,
-): Promise<{ rows: Job[]; isPartial: boolean }> {
+  { state, page, filter }: { state: JobState; page: number; filter: string },
+  stop: AbortSignal,
+  onProgress: (scanned: number) => void,
+): Promise<Found> {
   const rows: Job[] = [];
   let scanned = 0;
   let matched = 0;
   const newestFirst = state === "completed" || state === "cancelled";
   const options = { newestFirst, previewBytes: PREVIEW_BYTES };
   for await (const job of (await queue.handle()).jobs(state, options)) {
-    if (filter !== "" && ++scanned > MAX_SCANNED) return { rows, isPartial: true };
-    const text = [nameOf(job), job.name, job.key, job.error, new TextDecoder().decode(job.data)];
-    if (!includes(text.join("\n"), filter)) continue;
+    if (stop.aborted) return { rows, scanned, matched, isStopped: true };
+    if (++scanned % PROGRESS_JOBS === 0) onProgress(scanned);
+    if (!matches(job, filter)) continue;
     if (matched++ >= page * PAGE_ROWS && rows.push(job) > PAGE_ROWS) break;
   }
-  return { rows, isPartial: false };
+  return { rows, scanned, matched, isStopped: false };
 }
 
 /** What a parked job waits for. Its steps may be large, so they are fetched once per wait. */
@@ -64,11 +81,36 @@ export function Jobs({ queue, state, added, onChange }: {
   added: number;
   onChange: () => void;
 }): JSX.Element {
-  const [{ page, filter }, setPlace] = useState({ page: 0, filter: "" });
+  const { parameters } = useScope();
+  const page = pageIn(parameters, "page");
+  const filter = parameters.get("filter")?.trim() ?? "";
+  const turnTo = (index: number) => setParameters({ page: pageText(index) });
   const [format, formatControl] = useFormat();
-  const jobs = useQuery(() => readJobs(queue, state, page, filter), [page, filter, added]);
+  const [changes, setChanges] = useState(0);
+  const search = useMemo(() => new AbortController(), [page, filter, added, changes]);
+  const [progress, setProgress] = useState({ search, scanned: 0 });
+  const jobs = useQuery(
+    (signal) =>
+      readJobs(
+        queue,
+        { state, page, filter },
+        AbortSignal.any([signal, search.signal]),
+        (scanned) => setProgress({ search, scanned }),
+      ),
+    [search],
+    // A long search is repeated less often, and a stopped one not at all.
+    ({ scanned }) => Math.max(REFRESH_MS, scanned * 10),
+    ({ isStopped }) => isStopped,
+  );
+  useEffect(() => {
+    const found = jobs.data;
+    if (found === undefined || found.isStopped || found.rows.length > 0 || page === 0) return;
+    turnTo(Math.ceil(found.matched / PAGE_ROWS) - 1);
+  }, [jobs.data]);
+  const isSearching = filter !== "" && !jobs.data && !jobs.error;
   const onDone = (): void => {
-    jobs.reload();
+    if (search.signal.aborted) setChanges((last) => last + 1);
+    else jobs.reload();
     onChange();
   };
   const payload = (member: "data" | "result") => (job: Job) => (
@@ -120,11 +162,11 @@ export function Jobs({ queue, state, added, onChange }: {
       {state === "dead" && filter === "" && Boolean(jobs.data?.rows.length) && (
         <DeadActions queue={queue} onDone={onDone} />
       )}
-      <input
-        type="search"
-        aria-label="Filter jobs"
+      <FilterField
+        label="Filter jobs"
         placeholder="Filter, then Enter"
-        onChange={({ currentTarget }) => setPlace({ page: 0, filter: currentTarget.value.trim() })}
+        value={parameters.get("filter") ?? ""}
+        apply={(filter) => setParameters({ filter, page: "" })}
       />
       {formatControl}
     </>
@@ -134,28 +176,34 @@ export function Jobs({ queue, state, added, onChange }: {
     : <Empty title="Nothing matches" advice="Change the filter, or open a job by its ID." />;
   return (
     <Card title="Jobs" tools={tools}>
+      {isSearching && progress.search === search && (
+        <div class="toolbar">
+          <span class="muted">Searched {plural(progress.scanned, "job")}…</span>
+          <button type="button" onClick={() => search.abort()}>Stop</button>
+        </div>
+      )}
       <Loaded query={jobs}>
-        {({ rows, isPartial }) => (
+        {({ rows, scanned, isStopped }) => (
           <>
             <Table
               label="Jobs"
               rows={rows.slice(0, PAGE_ROWS)}
               rowKey={refOf}
-              empty={empty}
+              empty={!isStopped && empty}
               columns={[
                 ["Job", identity],
                 ["Data", payload("data"), "wide"],
                 ...columns[state] ?? [],
               ]}
             />
-            {isPartial && (
-              <p class="note muted">Only the first {count(MAX_SCANNED)} jobs were searched.</p>
+            {isStopped && (
+              <p class="note muted">The search was stopped after {plural(scanned, "job")}.</p>
             )}
             {(page > 0 || rows.length > PAGE_ROWS) && (
               <Pager
                 text={`Page ${page + 1}`}
-                previous={page > 0 && (() => setPlace({ page: page - 1, filter }))}
-                next={rows.length > PAGE_ROWS && (() => setPlace({ page: page + 1, filter }))}
+                previous={page > 0 && (() => turnTo(page - 1))}
+                next={rows.length > PAGE_ROWS && (() => turnTo(page + 1))}
               />
             )}
           </>

@@ -11,8 +11,8 @@ import { Action } from "../ui/action.tsx";
 import { count } from "../ui/format.ts";
 import { Badge, Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
-import { Loaded } from "../ui/states.tsx";
-import { groupsOf } from "./groups.ts";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { groupsOf, lacksGroup } from "./groups.ts";
 import { AddJob } from "./job_actions.tsx";
 import { Jobs } from "./jobs.tsx";
 import { OldestUnfinished } from "./oldest_unfinished.tsx";
@@ -61,6 +61,8 @@ export function QueuePage(
   const queue = queueIn(scope, name, group);
   const state = useQuery(
     async () => {
+      // The default group needs no creation: it appears with the first job or worker.
+      if (group !== "workers" && await lacksGroup(await scope.data(), name, group)) return null;
       const handle = await queue.handle();
       const [counts, { paused }] = await Promise.all([handle.counts(), handle.settings()]);
       return { counts, paused };
@@ -72,7 +74,7 @@ export function QueuePage(
   const completed = useQuery(() => countCompleted(queue), [], REFRESH_MS);
   const [added, setAdded] = useState(0);
   // It is chosen once, so that the tab does not change while the user reads it.
-  const opening = useMemo(() => openingTab(state.data?.counts), [state.data === undefined]);
+  const opening = useMemo(() => openingTab(state.data?.counts), [!state.data]);
   const current = Object.hasOwn(TABS, tab)
     ? tab
     : opening ?? (completed.data ? "completed" : "waiting");
@@ -110,30 +112,39 @@ export function QueuePage(
       </Heading>
       {state.data && <Ordering queue={queue} />}
       <Loaded query={state}>
-        {({ counts }) => (
-          <>
-            <div class="counts">
-              <Tabs
-                tabs={labels(counts, completed.data, scope.can(["node.view"]))}
-                current={current}
-                link={queue.link}
+        {(found) =>
+          found === null
+            ? (
+              <Empty
+                title="No such group"
+                advice="Check the name. A group appears at its first poll, or when you create it."
+                command={scope.command("group", "create", name, group)}
               />
-              <OldestUnfinished queue={queue} />
-            </div>
-            {current === "schedules" && <Schedules queue={queue} onChange={state.reload} />}
-            {current === "workers" && <Workers name={name} group={group} />}
-            {current === "settings" && <Settings queue={queue} />}
-            {current in STATES && (
-              <Jobs
-                key={current}
-                queue={queue}
-                state={current as JobState}
-                added={added}
-                onChange={state.reload}
-              />
+            )
+            : (
+              <>
+                <div class="counts">
+                  <Tabs
+                    tabs={labels(found.counts, completed.data, scope.can(["node.view"]))}
+                    current={current}
+                    link={queue.link}
+                  />
+                  <OldestUnfinished queue={queue} />
+                </div>
+                {current === "schedules" && <Schedules queue={queue} onChange={state.reload} />}
+                {current === "workers" && <Workers name={name} group={group} />}
+                {current === "settings" && <Settings queue={queue} />}
+                {current in STATES && (
+                  <Jobs
+                    key={current}
+                    queue={queue}
+                    state={current as JobState}
+                    added={added}
+                    onChange={state.reload}
+                  />
+                )}
+              </>
             )}
-          </>
-        )}
       </Loaded>
       {state.data && <Rates queue={queue} />}
     </>

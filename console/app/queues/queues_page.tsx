@@ -56,7 +56,7 @@ function QueueList(): JSX.Element {
 
 function Groups({ streams }: { streams: readonly string[] }): JSX.Element {
   const { data, command } = useScope();
-  const [page, pager] = usePage(streams, "streams");
+  const [page, pager] = usePage("streams", streams, "streams");
   const rates = useMemo(() => new GroupRates(), []);
   const query = useQuery(async () => {
     const view = await data();

@@ -4,7 +4,7 @@ import type { ScheduleInfo } from "@felix/client";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
-import { count, duration, time } from "../ui/format.ts";
+import { count, exactDuration, time } from "../ui/format.ts";
 import { Card, Clipped } from "../ui/layout.tsx";
 import { Payload } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
@@ -13,21 +13,25 @@ import { PagedTable } from "../ui/table.tsx";
 import type { Queue } from "./queue.ts";
 
 function ruleText({ cron, timeZone = "UTC", everyMs }: ScheduleInfo): string {
-  return cron === undefined ? `every ${duration(everyMs!)}` : `${cron} (${timeZone})`;
+  return cron === undefined ? `every ${exactDuration(everyMs!)}` : `${cron} (${timeZone})`;
+}
+
+/** A time in the zone of the schedule's cron rule, if it has one. */
+function timeIn({ cron, timeZone = "UTC" }: ScheduleInfo, date: Date): string {
+  return time(date, cron === undefined ? undefined : timeZone);
 }
 
 /** Describes a schedule's limits, if it has any. */
-function limitsText(
-  { startAt, endAt, count: runs, fired = 0, overlap, missed, offsetMs = 0, skipIfWaiting }:
-    ScheduleInfo,
-): string[] {
+function limitsText(schedule: ScheduleInfo): string[] {
+  const { startAt, endAt, count: runs, fired = 0, overlap, missed, offsetMs = 0, skipIfWaiting } =
+    schedule;
   return [
-    startAt !== undefined && `from ${time(new Date(startAt))}`,
-    endAt !== undefined && `until ${time(new Date(endAt))}`,
+    startAt !== undefined && `from ${timeIn(schedule, new Date(startAt))}`,
+    endAt !== undefined && `until ${timeIn(schedule, new Date(endAt))}`,
     runs !== undefined && `${count(fired)} of ${count(runs)} runs`,
     overlap === "skip" && "no overlap",
     skipIfWaiting === true && "no backlog",
-    offsetMs > 0 && `shifted by ${duration(offsetMs)}`,
+    offsetMs > 0 && `shifted by ${exactDuration(offsetMs)}`,
     missed === "all" && "makes up all missed runs",
     missed === "none" && "skips missed runs",
   ].filter((text) => text !== false);
@@ -88,7 +92,7 @@ export function Schedules(
             columns={[
               ["Name", ({ name }) => <Clipped text={name} />],
               ["When", when],
-              ["Next run", ({ nextAt }) => nextAt ? time(nextAt) : "never"],
+              ["Next run", (each) => each.nextAt ? timeIn(each, each.nextAt) : "never"],
               ["Data", ({ data }) => <Payload bytes={data} />, "wide"],
               ["Actions", actions, "actions"],
             ]}

@@ -3,7 +3,7 @@
 import type { QueueSettings } from "@felix/client";
 import type { JSX } from "preact";
 import { Action, type Field, flag, refuseInput } from "../ui/action.tsx";
-import { count, duration } from "../ui/format.ts";
+import { count, exactDuration } from "../ui/format.ts";
 import { Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Loaded } from "../ui/states.tsx";
@@ -20,18 +20,22 @@ interface Format {
 }
 
 const COUNT: Format = { field: { kind: "count", isOptional: true }, parse: Number, show: count };
-const TIME: Format = { ...COUNT, field: { ...COUNT.field, hint: "Milliseconds" }, show: duration };
+const TIME: Format = {
+  ...COUNT,
+  field: { ...COUNT.field, hint: "Milliseconds" },
+  show: exactDuration,
+};
 const RATE = pair(
   "max",
   "perMs",
   "Jobs/milliseconds, as 100/1000",
-  (max, ms) => `${count(max)} per ${duration(ms)}`,
+  (max, ms) => `${count(max)} per ${exactDuration(ms)}`,
 );
 const BACKOFF = pair(
   "baseMs",
   "maxMs",
   "First/highest in milliseconds, as 1000/60000",
-  (base, max) => `${duration(base)} to ${duration(max)}`,
+  (base, max) => `${exactDuration(base)} to ${exactDuration(max)}`,
 );
 
 /** The label, format (or list of choices) and description of each editable setting. */
@@ -76,15 +80,12 @@ function textOf(value: QueueSettings[Name]): string {
 
 /** The settings, with a dialog that edits them. */
 export function Settings({ queue }: { queue: Queue }): JSX.Element {
-  // The settings are not refreshed periodically, so that an open edit dialog compares its fields
-  // with the values that it started from.
   const query = useQuery(
     async (): Promise<QueueSettings> => ({
       keySlots: "started",
       ...await (await queue.handle()).settings(),
     }),
     [],
-    null,
   );
   const shown = (name: Name) => {
     const text = textOf(query.data![name]);
@@ -122,9 +123,8 @@ function Edit(
     const field = Array.isArray(format) ? { kind: format } : format.field;
     return [name, { label, initial: textOf(settings[name]), ...field }];
   }));
-  const changes = (values: Record<string, string>) =>
-    NAMES.map((name) => [name, values[name]!.trim()] as const)
-      .filter(([name, text]) => text !== textOf(settings[name]));
+  const changes = (changed: Partial<Record<string, string>>) =>
+    Object.entries(changed).map(([name, text]) => [name as Name, text!.trim()] as const);
   const valueOf = (name: Name, text: string) => {
     const [, format] = SETTINGS[name];
     if (Array.isArray(format)) return name === "keep" ? text === "true" : text;
@@ -137,17 +137,17 @@ function Edit(
       title={`Edit the settings of ${queue.name}`}
       needs={queue.needs.manage}
       effect="An empty field restores the default. A lower retention deletes jobs permanently."
+      isEdit
       fields={fields}
-      command={(values) =>
+      command={(_, changed) =>
         queue.command(
           "queue",
           "update",
-          ...changes(values).map(([name, text]) => flag(flagOf(name), text || "0")),
+          ...changes(changed).map(([name, text]) => flag(flagOf(name), text || "0")),
         )}
-      run={async (values) => {
-        const changed = changes(values).map(([name, text]) => [name, valueOf(name, text)]);
-        if (changed.length === 0) return "Nothing was changed";
-        await (await queue.handle()).configure(Object.fromEntries(changed));
+      run={async (_, changed) => {
+        const patch = changes(changed).map(([name, text]) => [name, valueOf(name, text)]);
+        await (await queue.handle()).configure(Object.fromEntries(patch));
         return `Updated ${queue.name}`;
       }}
       onDone={onDone}

@@ -109,6 +109,15 @@ export function firstStartOf(job: JobInfo): Date | undefined {
   return first && !(job.startedAt && job.startedAt < first) ? first : job.startedAt;
 }
 
+/** How long the last run of a finished or dead job took, if that is stored. */
+export function lastRunMs({ state, startedAt, finishedAt, errors }: JobInfo): number | undefined {
+  if (startedAt === undefined || finishedAt === undefined) return undefined;
+  const failedAt = errors?.at(-1)?.at;
+  if (state === "completed" || state === "dead") return Math.max(0, +finishedAt - +startedAt);
+  // A job may be cancelled or expire long after its last run.
+  return failedAt !== undefined && failedAt >= startedAt ? +failedAt - +startedAt : undefined;
+}
+
 /** The names of `call`, and of the calls that the handler began after it. */
 export function namesFrom({ calls = [] }: JobInfo, call: JobCall): string[] {
   const made = calls.filter((each) => each === call || each.kind !== "wait" || isAwaited(each));

@@ -2,7 +2,7 @@
 
 import type { JobCall, JobInfo } from "@felix/client";
 import { assertEquals } from "@std/assert";
-import { timelineOf, waitsOf } from "./timeline.ts";
+import { lastRunMs, timelineOf, waitsOf } from "./timeline.ts";
 
 const at = (ms: number) => new Date(ms);
 const stored = (name: string, ms: number, runMs: number) => ({
@@ -70,4 +70,12 @@ Deno.test("a parked job waits for the calls that have not ended", () => {
     ["children", "retried", "sleep", "back-off", "value"],
   );
   assertEquals(waitsOf(job({ calls, state: "dead" }), 10), []);
+});
+
+Deno.test("the last run of a discarded job does not include the time that it was dead", () => {
+  const times = { startedAt: at(10), finishedAt: at(9000) };
+  const errors = [{ attempt: 1, at: at(15), message: "no", stack: "no" }];
+  assertEquals(lastRunMs(job({ ...times, state: "cancelled", errors })), 5);
+  assertEquals(lastRunMs(job({ ...times, state: "cancelled" })), undefined);
+  assertEquals(lastRunMs(job({ ...times, state: "completed" })), 8990);
 });

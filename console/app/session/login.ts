@@ -1,5 +1,6 @@
 // The user's login and its storage in the browser. A token or credential lasts only as long as its
-// tab. A sign-in link's session is shared by all tabs and ends with its server.
+// tab. A sign-in link's session is shared by all tabs and ends with its server. Rule: a sign-out
+// ends the login of every tab, and a failure ends only the login that failed.
 
 import type { Audience, LinkSession } from "../../server/contract.ts";
 import { request, SignInError } from "./request.ts";
@@ -86,10 +87,18 @@ export function remembered(): Login | null {
   return JSON.parse(sessionStorage.getItem(KEY) ?? localStorage.getItem(KEY) ?? "null");
 }
 
-/** Removes the stored login. If it came from a sign-in link, also ends the server's session. */
-export function forget(): void {
-  const shared: LinkSession | null = JSON.parse(localStorage.getItem(KEY) ?? "null");
-  if (shared !== null) request("DELETE", "session", shared).catch(() => {});
-  sessionStorage.removeItem(KEY);
-  localStorage.removeItem(KEY);
+/** Removes `login` from storage. If it came from a sign-in link, also ends the server's session. */
+export function forget(login: Login): void {
+  if (login.kind === "link") request("DELETE", "session", login).catch(() => {});
+  for (const storage of [sessionStorage, localStorage]) {
+    if (storage.getItem(KEY) === JSON.stringify(login)) storage.removeItem(KEY);
+  }
+}
+
+/** Forgets every login that this tab could resume. */
+export function forgetAll(): void {
+  for (const storage of [sessionStorage, localStorage]) {
+    const stored = storage.getItem(KEY);
+    if (stored !== null) forget(JSON.parse(stored));
+  }
 }

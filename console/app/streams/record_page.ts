@@ -2,7 +2,7 @@
 // so the batch size adapts to the record size, and a page ends after `PAGE_BYTES`.
 
 import type { FelixEvent, StreamHandle, SubscribeOptions } from "@felix/client";
-import { includes } from "../ui/format.ts";
+import { payloadIncludes } from "../ui/format.ts";
 import { MAX_SCANNED, PAGE_BYTES, PAGE_ROWS } from "../ui/page_size.ts";
 import { boundsOf } from "./offsets.ts";
 
@@ -63,7 +63,7 @@ export async function readPage(
     if (head === undefined) break;
     scanned++;
     bytes += head.payload.length;
-    if (filter === "" || includes(textOf(head), filter)) records.push(head);
+    if (filter === "" || matches(head, filter)) records.push(head);
     reader.head = (await reader.rest.next()).value;
   }
   const origins = readers.map(({ origin }) => origin);
@@ -104,7 +104,6 @@ function clamp(offset: bigint, least: bigint, max: bigint): bigint {
   return offset < least ? least : offset > max ? max : offset;
 }
 
-function textOf({ payload, recordKey }: FelixEvent): string {
-  const decoder = new TextDecoder();
-  return `${decoder.decode(recordKey)}\n${decoder.decode(payload)}`;
+function matches({ payload, recordKey }: FelixEvent, filter: string): boolean {
+  return payloadIncludes(payload, filter) || payloadIncludes(recordKey, filter);
 }

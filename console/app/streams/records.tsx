@@ -3,8 +3,10 @@
 import type { FelixEvent } from "@felix/client";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { setParameters } from "../route.ts";
 import { useScope } from "../scope.ts";
 import { useFeed } from "../ui/feed.ts";
+import { FilterField } from "../ui/filter_field.tsx";
 import { count, type PayloadFormat, payloadText, plural, time } from "../ui/format.ts";
 import { Badge, Card, Clipped } from "../ui/layout.tsx";
 import { MAX_SHARDS } from "../ui/page_size.ts";
@@ -15,26 +17,63 @@ import { Pager, Table } from "../ui/table.tsx";
 import { type Position, readPage, type RecordPage } from "./record_page.ts";
 
 const LIVE_ROWS = 50;
+/** A tail that the client cannot resume in this time shows the failure, and then marks a gap. */
+const RESUME_MS = 3000;
+/** A header or subject is cut after this many bytes. */
+const LABEL_BYTES = 512;
+/** The parameters that place a page: the user's `offset` or `time`, or the pager's offsets. */
+const NEWEST = { offset: "", time: "", from: "", before: "" };
+
+/** A place in a live tail at which records may be missing. */
+interface Gap {
+  readonly reason: string;
+}
+
+function positionIn(parameters: URLSearchParams): Position {
+  const offsets = (name: string) => {
+    const text = parameters.get(name) ?? "";
+    return /^\d+(_\d+)*$/.test(text) ? text.split("_").map(BigInt) : null;
+  };
+  const before = offsets("before");
+  if (before !== null) return { before };
+  const from = offsets("from") ?? offsets("offset");
+  if (from !== null) return { from };
+  const since = new Date(parameters.get("time") ?? NaN);
+  return Number.isNaN(since.getTime()) ? null : { from: since };
+}
+
+/** Turns to a neighbouring page. */
+function turnTo(position: Position): void {
+  const before = position && "before" in position ? position.before : [];
+  const from = position && "from" in position && Array.isArray(position.from) ? position.from : [];
+  setParameters({ ...NEWEST, before: before.join("_"), from: from.join("_") });
+}
+
+/** Changes what is searched for. The search does not continue at the page that was reached. */
+function search(changes: Readonly<Record<string, string>>): void {
+  setParameters({ ...changes, from: "", before: "" });
+}
 
 /** Shows a stream's records in pages, newest first. `published` changes on each user publish. */
 export function Records(
   { name, shards, published }: { name: string; shards: number; published: number },
 ): JSX.Element {
-  const { data } = useScope();
-  const [shard, setShard] = useState(shards > MAX_SHARDS ? "0" : "all");
-  const [position, setPosition] = useState<Position>(null);
-  const [filter, setFilter] = useState("");
+  const { data, parameters } = useScope();
+  const all = Array.from({ length: shards }, (_, at) => at);
+  const choices = [shards > MAX_SHARDS ? "0" : "all", "all", ...all.map(String)];
+  const shard = choices.find((each) => each === parameters.get("shard")) ?? choices[0]!;
+  const position = positionIn(parameters);
+  const filter = parameters.get("filter")?.trim() ?? "";
   const [subjects, subjectControl] = useSubjects();
   const [format, formatControl] = useFormat();
-  const all = Array.from({ length: shards }, (_, at) => at);
   const chosen = shard === "all" ? all : [Number(shard)];
   const page = useQuery(
     async () => readPage((await data()).stream(name), chosen, position, filter, subjects),
-    [shard, position, filter, subjects?.join()],
+    [parameters.toString()],
     null,
   );
   useEffect(() => void (published > 0 && page.reload()), [published]);
-  const newest = (): void => position === null ? page.reload() : setPosition(null);
+  const newest = (): void => position === null ? page.reload() : setParameters(NEWEST);
   const summary = ({ bounds, scanned }: RecordPage): string => {
     const retained = bounds.reduce((sum, { oldest, tail }) => sum + tail - oldest, 0n);
     if (filter !== "" || subjects) {
@@ -50,37 +89,34 @@ export function Records(
           <select
             aria-label="Shard"
             value={shard}
-            onChange={({ currentTarget }) => {
-              setShard(currentTarget.value);
-              setPosition(null);
-            }}
+            onChange={({ currentTarget }) => search({ shard: currentTarget.value, offset: "" })}
           >
             <option value="all">All shards</option>
             {all.map((at) => <option key={at} value={at}>Shard {at}</option>)}
           </select>
         )}
         {chosen.length === 1 && (
-          <input
-            aria-label="From offset"
+          <FilterField
+            label="From offset"
             placeholder="From offset"
             type="number"
-            min={0}
-            onChange={({ currentTarget: { value } }) =>
-              setPosition(/^\d+$/.test(value) ? { from: [BigInt(value)] } : null)}
+            value={parameters.get("offset") ?? ""}
+            apply={(offset) => setParameters({ ...NEWEST, offset })}
           />
         )}
-        <input
-          aria-label="From time"
+        <FilterField
+          label="From time"
           type="datetime-local"
-          onChange={({ currentTarget: { value } }) =>
-            setPosition(value ? { from: new Date(value) } : null)}
+          value={parameters.get("time") ?? ""}
+          apply={(time) => setParameters({ ...NEWEST, time })}
         />
+        <small>{Intl.DateTimeFormat().resolvedOptions().timeZone}</small>
         {subjectControl}
-        <input
-          type="search"
-          aria-label="Filter records"
+        <FilterField
+          label="Filter records"
           placeholder="Filter, then Enter"
-          onChange={({ currentTarget }) => setFilter(currentTarget.value.trim())}
+          value={parameters.get("filter") ?? ""}
+          apply={(filter) => search({ filter })}
         />
         <button type="button" onClick={newest}>Newest</button>
       </div>
@@ -97,8 +133,8 @@ export function Records(
               <Pager
                 text={summary(found)}
                 labels={["Newer", "Older"]}
-                previous={found.newer !== undefined && (() => setPosition(found.newer!))}
-                next={found.older !== undefined && (() => setPosition(found.older!))}
+                previous={found.newer !== undefined && (() => turnTo(found.newer!))}
+                next={found.older !== undefined && (() => turnTo(found.older!))}
               />
             )}
           </>
@@ -112,21 +148,50 @@ export function Records(
 export function LiveTail({ name }: { name: string }): JSX.Element {
   const { data } = useScope();
   const [format, formatControl] = useFormat();
-  const [paused, setPaused] = useState<readonly FelixEvent[] | null>(null);
+  const [paused, setPaused] = useState<readonly (FelixEvent | Gap)[] | null>(null);
   const [subjects, subjectControl] = useSubjects();
-  const newest = useMemo<FelixEvent[]>(() => [], [subjects?.join()]);
-  // If the page is slow, drop records rather than block a publisher.
-  const options = { subjects, buffer: { overflow: "dropOld" }, onGap: "report" } as const;
+  const tail = useMemo(() => ({ rows: [] as (FelixEvent | Gap)[], wasOpen: false }), [
+    subjects?.join(),
+  ]);
+  useEffect(() => setPaused(null), [tail]);
+  const show = (row: FelixEvent | Gap): void => {
+    tail.rows.unshift(row);
+    tail.rows.splice(LIVE_ROWS);
+  };
   const { isOpen, error } = useFeed(
-    async () => (await data()).stream(name).subscribe(options),
-    (event) => newest.length = Math.min(newest.unshift(event), LIVE_ROWS),
-    [subjects?.join()],
+    async () => {
+      const subscription = await (await data()).stream(name).subscribe({
+        subjects,
+        // If the page is slow, drop records rather than block a publisher.
+        buffer: { overflow: "dropOld" },
+        onGap: "report",
+        resumeDeadlineMs: RESUME_MS,
+      });
+      if (tail.wasOpen) {
+        if (tail.rows[0] && "reason" in tail.rows[0]) tail.rows.shift();
+        show({
+          reason: `The tail was interrupted until ${
+            time(new Date())
+          }, and may have missed records.`,
+        });
+      }
+      tail.wasOpen = true;
+      return subscription;
+    },
+    (event) => {
+      const { droppedBefore, shard } = event;
+      if (droppedBefore > 0n) {
+        show({ reason: `The tail skipped ${plural(droppedBefore, "record")} of shard ${shard}.` });
+      }
+      show(event);
+    },
+    [tail],
   );
   const tools = (
     <>
       {isOpen && !paused && <Badge tone="good">Live</Badge>}
       {subjectControl}
-      <button type="button" onClick={() => setPaused(paused ? null : [...newest])}>
+      <button type="button" onClick={() => setPaused(paused ? null : [...tail.rows])}>
         {paused ? "Resume" : "Pause"}
       </button>
       {formatControl}
@@ -135,7 +200,7 @@ export function LiveTail({ name }: { name: string }): JSX.Element {
   return (
     <Card title="Live tail" tools={tools}>
       {error && <Problem error={error} />}
-      <RecordTable records={paused ?? newest} format={format}>
+      <RecordTable records={paused ?? tail.rows} format={format}>
         {!error && (
           <Empty title="Waiting for records" advice={`The newest ${LIVE_ROWS} appear here.`} />
         )}
@@ -146,20 +211,26 @@ export function LiveTail({ name }: { name: string }): JSX.Element {
 
 /** The subject filter that the user has entered, if any, and the field for it. */
 function useSubjects(): [readonly string[] | undefined, JSX.Element] {
-  const [subject, setSubject] = useState("");
+  const typed = useScope().parameters.get("subject") ?? "";
+  const subject = typed.trim();
   const control = (
-    <input
-      type="search"
-      aria-label="Subject"
+    <FilterField
+      label="Subject"
       placeholder="Subject, as orders.*"
-      onChange={({ currentTarget }) => setSubject(currentTarget.value.trim())}
+      value={typed}
+      apply={(subject) => search({ subject })}
     />
   );
   return [subject === "" ? undefined : [subject], control];
 }
 
+function labelText(bytes: Uint8Array): string {
+  const isCut = bytes.length > LABEL_BYTES;
+  return payloadText(bytes.subarray(0, LABEL_BYTES), "text", isCut) + (isCut ? "…" : "");
+}
+
 function RecordTable({ records, format, children }: {
-  records: readonly FelixEvent[];
+  records: readonly (FelixEvent | Gap)[];
   format: PayloadFormat;
   children: ComponentChildren;
 }): JSX.Element {
@@ -167,21 +238,32 @@ function RecordTable({ records, format, children }: {
     <>
       <Payload bytes={payload} format={format} />
       {headers.map(([name, value], at) => (
-        <pre key={at} class="muted clamped">{name}: {payloadText(value, "text")}</pre>
+        <pre key={at} class="muted clamped">{name}: {labelText(value)}</pre>
       ))}
     </>
+  );
+  const cell = (
+    ofRecord: (record: FelixEvent) => ComponentChildren,
+    ofGap?: (gap: Gap) => ComponentChildren,
+  ) =>
+  (row: FelixEvent | Gap) => "reason" in row ? ofGap?.(row) : ofRecord(row);
+  const place = ({ shard, offset }: FelixEvent) => (
+    <span class="mono">{`${shard}:${offset ?? "–"}`}</span>
   );
   return (
     <Table
       label="Records"
       rows={records}
-      rowKey={(record) => `${record.shard}:${record.offset ?? records.indexOf(record)}`}
+      rowKey={(row) =>
+        "reason" in row || row.offset === null
+          ? records.indexOf(row)
+          : `${row.shard}:${row.offset}`}
       empty={children}
       columns={[
-        ["Offset", ({ shard, offset }) => <span class="mono">{`${shard}:${offset ?? "–"}`}</span>],
-        ["Payload", payload, "wide"],
-        ["Key", ({ recordKey }) => <Clipped text={recordKey && payloadText(recordKey, "text")} />],
-        ["Time", (record) => time(record.time)],
+        ["Offset", cell(place, () => <Badge tone="warn">Gap</Badge>)],
+        ["Payload", cell(payload, ({ reason }) => reason), "wide"],
+        ["Subject", cell(({ recordKey }) => <Clipped text={recordKey && labelText(recordKey)} />)],
+        ["Time", cell((record) => time(record.time))],
       ]}
     />
   );

@@ -7,8 +7,11 @@ import { groupsOf } from "../queues/groups.ts";
 import { useScope } from "../scope.ts";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { ifOffered } from "../ui/diagnosis.ts";
-import { duration, size } from "../ui/format.ts";
+import { exactDuration, exactSize } from "../ui/format.ts";
 import { useQuery } from "../ui/query.ts";
+
+/** The limit that also lifts the broker's own. */
+const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
 /** The longest retention of the queues that keep their jobs; 0 unless each of them has one. */
 async function queueRetentionMs(view: NamespaceView, name: string): Promise<number> {
@@ -35,9 +38,10 @@ export function Retention(
   ).data;
   const { maxAgeSeconds, maxSizeBytes } = retention;
   const bounds = [
-    maxAgeSeconds && duration(maxAgeSeconds * 1000),
-    maxSizeBytes && size(maxSizeBytes),
-    queueMs && `${duration(queueMs)} (queue)`,
+    maxAgeSeconds &&
+    (maxAgeSeconds === UNLIMITED ? "any age" : exactDuration(maxAgeSeconds * 1000)),
+    maxSizeBytes && (maxSizeBytes === UNLIMITED ? "any size" : exactSize(maxSizeBytes)),
+    queueMs && `${exactDuration(queueMs)} (queue)`,
   ];
   const unset = queueMs === 0 ? "not set" : "–";
   return <>{durable ? bounds.filter(Boolean).join(", ") || unset : "none"}</>;

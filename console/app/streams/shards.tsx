@@ -77,7 +77,7 @@ function totalsOf(rows: readonly ShardRow[]): StreamTotals {
 /** Shows a paginated table of the shards of stream `name`. */
 export function Shards({ name, shards }: { name: string; shards: number }): JSX.Element {
   const scope = useScope();
-  const [page, pager] = usePage(Array.from({ length: shards }, (_, shard) => shard));
+  const [page, pager] = usePage("shards", Array.from({ length: shards }, (_, shard) => shard));
   const query = useQuery(() => readShards(scope, name, page), [page[0], scope.can(["node.view"])]);
   const usage = useUsage()?.items.filter((each) =>
     each.kind === "stream" && each.tenant === scope.tenant && each.namespace === scope.namespace &&

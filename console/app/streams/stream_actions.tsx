@@ -3,8 +3,17 @@
 import type { StreamInfo } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
-import { Action, flag } from "../ui/action.tsx";
+import { Action, type Field, flag, linesOf, refuseInput } from "../ui/action.tsx";
+import { createNew } from "../ui/catalog.tsx";
+import { parseBytes, parseSeconds } from "../ui/format.ts";
 import { CONSISTENCIES, initialConsistency, namedConsistency } from "./consistency.ts";
+
+const AGE_HINT = "A whole number of s, min, h or d, as 36 h.";
+const SIZE_HINT = "For each shard. A whole number of B, KiB, MiB, GiB or TiB, as 2 GiB.";
+const RETENTION: Readonly<Record<"age" | "size", Field>> = {
+  age: { label: "Maximum age", kind: "name", isOptional: true, hint: AGE_HINT },
+  size: { label: "Maximum size", kind: "name", isOptional: true, hint: SIZE_HINT },
+};
 
 /** The dialog that creates a stream or queue, with the settings that are fixed at creation. */
 export function CreateStream(
@@ -12,13 +21,13 @@ export function CreateStream(
 ): JSX.Element {
   const { admin, command } = useScope();
   return (
-    <Action
+    <Action<"name" | "shards" | "replicas" | "consistency" | "age" | "size">
       label={`Create ${kind}`}
       needs={[["stream.create"]]}
       title={`Create a ${kind}`}
       tone="primary"
       fields={{
-        name: { label: "Name" },
+        name: { label: "Name", kind: "name" },
         shards: { label: "Shards", kind: "count", initial: 1, hint: "Cannot be changed later." },
         replicas: {
           label: "Replicas",
@@ -27,22 +36,30 @@ export function CreateStream(
           hint: "Empty: the cluster's default.",
         },
         consistency: { label: "Consistency", kind: CONSISTENCIES, initial: "default" },
+        // A queue has a retention of its own, in its settings.
+        ...kind === "stream" && RETENTION,
       }}
-      command={({ name, shards, replicas, consistency }) =>
+      command={({ name, shards, replicas, consistency, age = "", size = "" }) =>
         command(
           ...[kind, "create", name || "NAME", flag("shards", shards)],
           flag("replication-factor", replicas),
           flag("consistency", consistency.replace("default", "")),
+          flag("max-age-seconds", `${parseSeconds(age) ?? age}`),
+          flag("max-size-bytes", `${parseBytes(size) ?? size}`),
         )}
-      run={async ({ name, shards, replicas, consistency }) => {
-        await admin.streams.create({
+      run={async ({ name, shards, replicas, consistency, age = "", size = "" }) => {
+        const maxAgeSeconds = parseSeconds(age);
+        const maxSizeBytes = parseBytes(size);
+        if (age && !maxAgeSeconds) refuseInput(`${age} is not an age. ${AGE_HINT}`);
+        if (size && !maxSizeBytes) refuseInput(`${size} is not a size. ${SIZE_HINT}`);
+        return await createNew(admin.streams, {
           name,
           kind,
           shards: Number(shards),
           ...replicas && { replicationFactor: Number(replicas) },
           ...namedConsistency(consistency),
+          retention: { maxAgeSeconds, maxSizeBytes },
         });
-        return `Created ${name}`;
       }}
       onDone={onDone}
     />
@@ -65,6 +82,7 @@ export function EditStream(
       label="Edit"
       needs={[["stream.manage", name]]}
       title={`Edit ${name}`}
+      isEdit
       effect="Records beyond a lower retention limit are deleted permanently."
       fields={{
         age: { ...bound, label: "Maximum age in seconds", initial: retention.maxAgeSeconds },
@@ -77,18 +95,22 @@ export function EditStream(
           hint: "Default: quorum if a single replica is raised, otherwise unchanged.",
         },
       }}
-      command={({ age, size, replicas, consistency }) =>
+      command={(_, { age, size, replicas, consistency = "default" }) =>
         command(
           ...["stream", "update", name],
-          flag("max-age-seconds", age || (retention.maxAgeSeconds ? "0" : "")),
-          flag("max-size-bytes", size || (retention.maxSizeBytes ? "0" : "")),
+          flag("max-age-seconds", age === "" ? "0" : age),
+          flag("max-size-bytes", size === "" ? "0" : size),
           flag("replication-factor", replicas),
           flag("consistency", consistency.replace("default", "")),
         )}
-      run={async ({ age, size, replicas, consistency }) => {
+      run={async (_, { age, size, replicas, consistency = "default" }) => {
+        const limits = {
+          ...age !== undefined && { maxAgeSeconds: Number(age) || null },
+          ...size !== undefined && { maxSizeBytes: Number(size) || null },
+        };
         await admin.streams.update(name, {
-          retention: { maxAgeSeconds: Number(age) || null, maxSizeBytes: Number(size) || null },
-          replicationFactor: Number(replicas),
+          ...Object.keys(limits).length > 0 && { retention: limits },
+          ...replicas !== undefined && { replicationFactor: Number(replicas) },
           ...namedConsistency(consistency),
         });
         return `Updated ${name}`;
@@ -114,6 +136,12 @@ export function DeleteStream({ name, onDone }: { name: string; onDone: () => voi
   );
 }
 
+function headerOf(line: string): [name: string, value: string] {
+  const at = line.indexOf("=");
+  if (at < 1) refuseInput(`${line} is not a header. Write it as NAME=VALUE.`);
+  return [line.slice(0, at), line.slice(at + 1)];
+}
+
 /** Publishes one record. */
 export function Publish({ name, onDone }: { name: string; onDone: () => void }): JSX.Element {
   const { data, command } = useScope();
@@ -130,13 +158,30 @@ export function Publish({ name, onDone }: { name: string; onDone: () => void }):
           isOptional: true,
           hint: "Records with one key go to one shard.",
         },
+        subject: { label: "Subject", kind: "name", isOptional: true, hint: "As orders.eu.7" },
+        headers: {
+          label: "Headers",
+          kind: "lines",
+          isOptional: true,
+          hint: "One on each line, as NAME=VALUE",
+        },
       }}
-      command={({ payload, key }) => command("pub", name, payload, flag("key", key))}
-      run={async ({ payload, key }) => {
-        const { shard, offset } = await (await data()).stream(name).publish(
+      command={({ payload, key, subject, headers }) =>
+        command(
+          "pub",
+          name,
           payload,
-          key ? { key } : {},
-        );
+          flag("key", key),
+          flag("subject", subject),
+          ...linesOf(headers).map((header) => ({ header })),
+        )}
+      run={async ({ payload, key, subject, headers }) => {
+        const pairs = linesOf(headers).map(headerOf);
+        const { shard, offset } = await (await data()).stream(name).publish(payload, {
+          ...key && { key },
+          ...subject && { subject },
+          ...pairs.length > 0 && { headers: pairs },
+        });
         return offset === null ? "Published" : `Published at ${shard ?? 0}:${offset}`;
       }}
       onDone={onDone}

@@ -7,8 +7,8 @@ import { countedGroupsOf } from "../queues/groups.ts";
 import { KafkaGroups } from "../queues/kafka_groups.tsx";
 import { GroupRates } from "../queues/rates.ts";
 import { useScope } from "../scope.ts";
-import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { count } from "../ui/format.ts";
+import { Incarnation } from "../ui/incarnation.tsx";
 import { Card, Facts, Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -26,15 +26,14 @@ export function StreamPage(
   { name, tab = "" }: { name: string; tab: string | undefined },
 ): JSX.Element {
   const scope = useScope();
-  const { admin, data, link } = scope;
+  const { admin, link } = scope;
   // Without a manage permission the settings cannot be loaded, but the page still works.
-  const settings = useQuery(() => admin.streams.get(name), [], CATALOG_REFRESH_MS);
-  const routing = useQuery(async () => (await data()).stream(name).routing(), [], null);
+  const settings = useQuery(() => admin.streams.get(name), []);
   const [published, setPublished] = useState(0);
   const info = settings.data;
   const totals = useQuery(
     async () => info?.durable ? await readTotals(scope, name, info.shards) : null,
-    [scope.can(["node.view"]), info?.shards, published],
+    [scope.can(["node.view"]), info?.shards, info?.incarnation, published],
     TOTALS_REFRESH_MS,
   ).data;
   const tabs = info?.durable === false ? IN_MEMORY_TABS : TABS;
@@ -46,30 +45,42 @@ export function StreamPage(
         {info && <EditStream stream={info} onDone={settings.reload} />}
         {info && <DeleteStream name={name} onDone={() => location.hash = link("streams")} />}
       </Heading>
-      {info && (
-        <Facts
-          facts={{
-            ...info.durable && { Records: totals?.records ?? "–", Size: totals?.size ?? "–" },
-            Shards: count(info.shards),
-            Replicas: count(info.replicationFactor),
-            Consistency: info.consistency,
-            Retention: <Retention stream={info} />,
-          }}
-        />
-      )}
-      <Tabs tabs={tabs} current={current} link={(tab) => link("streams", name, tab)} />
-      <Loaded query={routing}>
-        {({ shards }) => (
-          <>
-            {current === "records" && <Records name={name} shards={shards} published={published} />}
-            {current === "live" && <LiveTail name={name} />}
-            {current === "shards" && <Shards name={name} shards={shards} />}
-            {current === "groups" && <Groups name={name} />}
-            {current === "groups" && <KafkaGroups topic={name} />}
-          </>
+      <Incarnation noun="stream" query={settings}>
+        {info && (
+          <Facts
+            facts={{
+              ...info.durable && { Records: totals?.records ?? "–", Size: totals?.size ?? "–" },
+              Shards: count(info.shards),
+              Replicas: count(info.replicationFactor),
+              Consistency: info.consistency,
+              Retention: <Retention stream={info} />,
+            }}
+          />
         )}
-      </Loaded>
+        <Tabs tabs={tabs} current={current} link={(tab) => link("streams", name, tab)} />
+        <View name={name} current={current} published={published} />
+      </Incarnation>
     </>
+  );
+}
+
+function View(
+  { name, current, published }: { name: string; current: string; published: number },
+): JSX.Element {
+  const { data } = useScope();
+  const routing = useQuery(async () => (await data()).stream(name).routing(), [], null);
+  return (
+    <Loaded query={routing}>
+      {({ shards }) => (
+        <>
+          {current === "records" && <Records name={name} shards={shards} published={published} />}
+          {current === "live" && <LiveTail name={name} />}
+          {current === "shards" && <Shards name={name} shards={shards} />}
+          {current === "groups" && <Groups name={name} />}
+          {current === "groups" && <KafkaGroups topic={name} />}
+        </>
+      )}
+    </Loaded>
   );
 }
 

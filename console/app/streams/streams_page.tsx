@@ -41,7 +41,7 @@ function StreamList(): JSX.Element {
 
 function StreamTable({ streams }: { streams: readonly StreamInfo[] }): JSX.Element {
   const scope = useScope();
-  const [page, pager] = usePage(streams);
+  const [page, pager] = usePage("streams", streams);
   const durable = page.filter(({ durable, shards }) => durable && shards <= MAX_SHARDS);
   const totals = useQuery(
     async () =>

@@ -2,6 +2,7 @@
 // however many items arrive, and a feed is open only while its tab is visible.
 
 import { useEffect, useState } from "preact/hooks";
+import { useScope } from "../scope.ts";
 
 const DRAW_MS = 250;
 const RETRY_MS = 3000;
@@ -16,13 +17,17 @@ export interface FeedState {
   readonly error?: Error;
 }
 
-/** Calls `take` for each item, then redraws the view. A failed feed is reopened. */
+/**
+ * Calls `take` for each item, then redraws the view. A feed is reopened after a failure and when
+ * its tab is shown again, so each call of `open` but the first must catch up or mark the gap.
+ */
 export function useFeed<Item>(
   open: () => Promise<Feed<Item>>,
   take: (item: Item) => void,
   inputs: readonly unknown[],
 ): FeedState {
   const [state, setState] = useState<FeedState>({ isOpen: false });
+  const { isDisconnected } = useScope();
   const [round, setRound] = useState(0);
   useEffect(() => {
     let isStopped = false;
@@ -61,5 +66,6 @@ export function useFeed<Item>(
       void feed?.close();
     };
   }, [...inputs, round]);
-  return state;
+  // A feed stays open while the client tries to resume it.
+  return { ...state, isOpen: state.isOpen && !isDisconnected };
 }

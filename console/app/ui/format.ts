@@ -3,6 +3,10 @@
 const DURATIONS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const;
 const SIZES = [["TiB", 2 ** 40], ["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]] as const;
 const HEX_LINE_BYTES = 16;
+/** Control characters, other than tabs and line ends. */
+const UNREADABLE = /[^\P{Cc}\t\n\r]/u;
+
+type Units = readonly (readonly [name: string, size: number])[];
 
 /** How a payload is displayed. `auto` formats JSON, on one line if it is short. */
 export type PayloadFormat = "auto" | "text" | "json" | "hex";
@@ -29,15 +33,50 @@ export function size(bytes: number): string {
   return `${count(bytes / unitBytes)} ${unit}`;
 }
 
+/** Formats a duration without rounding, as a setting needs it: in the largest unit that divides it. */
+export function exactDuration(ms: number): string {
+  return exactly(ms, DURATIONS, "ms");
+}
+
+/** Formats a byte count without rounding, in the largest unit that divides it. */
+export function exactSize(bytes: number): string {
+  return exactly(bytes, SIZES, "B");
+}
+
+function exactly(value: number, units: Units, smallest: string): string {
+  const [unit, each] = units.find(([, each]) => value >= each && value % each === 0) ??
+    [smallest, 1];
+  return `${count(value / each)} ${unit}`;
+}
+
+/** Reads a duration such as `36 h` as seconds; `null` if it is none. */
+export function parseSeconds(text: string): number | null {
+  const ms = parseAmount(text, DURATIONS);
+  return ms === null ? null : ms / 1000;
+}
+
+/** Reads a size such as `2 GiB` as bytes; `null` if it is none. */
+export function parseBytes(text: string): number | null {
+  return parseAmount(text, [...SIZES, ["B", 1]]);
+}
+
+function parseAmount(text: string, units: Units): number | null {
+  const [, digits, unit] = /^([1-9]\d*) *(\w+)$/.exec(text) ?? [];
+  const each = units.find(([name]) => name === unit)?.[1];
+  return each === undefined ? null : Number(digits) * each;
+}
+
 /** A job's progress in percent: a number up to 1 is a fraction, and one up to 100 a percentage. */
 export function percentOf(progress: unknown): number | undefined {
   if (typeof progress !== "number" || progress < 0 || progress > 100) return undefined;
   return progress <= 1 ? progress * 100 : progress;
 }
 
-/** A local time, as `2026-12-31 18:00:00`. */
-export function time(date: Date | null | undefined): string {
-  return date?.toLocaleString("sv-SE") ?? "–";
+/** A time with its zone, as `2026-12-31 18:00:00 GMT+1`. The default zone is the browser's. */
+export function time(date: Date | null | undefined, timeZone?: string): string {
+  if (!date) return "–";
+  const named = date.toLocaleTimeString("en-US", { timeZone, timeZoneName: "short" });
+  return `${date.toLocaleString("sv-SE", { timeZone })} ${named.split(" ").at(-1)}`;
 }
 
 /** Whether `text` contains `filter`, ignoring case. */
@@ -45,14 +84,45 @@ export function includes(text: string, filter: string): boolean {
   return filter === "" || text.toLowerCase().includes(filter.trim().toLowerCase());
 }
 
-/** Formats a payload. Invalid UTF-8 falls back to hex, and invalid JSON to plain text. */
+/** Whether a payload contains `filter`, as it is stored or as a row shows it. */
+export function payloadIncludes(
+  bytes: Uint8Array | undefined,
+  filter: string,
+  isCut = false,
+): boolean {
+  if (includes(new TextDecoder().decode(bytes), filter)) return true;
+  return bytes !== undefined && includes(oneLine(payloadText(bytes, "auto", isCut)), filter);
+}
+
+/** Joins the lines of indented JSON or of hex. */
+export function oneLine(text: string): string {
+  return text.replace(/\n */g, " ");
+}
+
+/** The bytes as text; `null` unless they are UTF-8 without control characters. */
+export function readableText(bytes: Uint8Array, isCut = false): string | null {
+  const text = utf8(bytes, isCut);
+  return text === null || UNREADABLE.test(text) ? null : text;
+}
+
+/**
+ * Formats a payload. Invalid UTF-8 falls back to hex, and invalid JSON to plain text. Only the
+ * format `text` shows control characters as text.
+ */
 export function payloadText(bytes: Uint8Array, format: PayloadFormat, isCut = false): string {
   if (format === "hex") return hex(bytes);
+  if (format === "text") return utf8(bytes, isCut) ?? hex(bytes);
+  const text = readableText(bytes, isCut);
+  if (text === null) return hex(bytes);
+  return isJson(text, isCut) ? indented(text) : text;
+}
+
+function utf8(bytes: Uint8Array, isCut: boolean): string | null {
   try {
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes, { stream: isCut });
-    return format !== "text" && isJson(text, isCut) ? indented(text) : text;
+    const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+    return decoder.decode(bytes, { stream: isCut });
   } catch {
-    return hex(bytes);
+    return null;
   }
 }
 

@@ -28,3 +28,9 @@ Deno.test("progress is a fraction up to 1, and a percentage up to 100", () => {
   assertEquals([0, 0.9, 1, 2, 100].map(percentOf), [0, 90, 100, 2, 100]);
   assertEquals([-1, 101, "1", null].map(percentOf), Array(4).fill(undefined));
 });
+
+Deno.test("bytes with control characters are shown as hex, unless text is chosen", () => {
+  assertEquals(payloadText(new Uint8Array([0, 0, 0, 1]), "auto"), "00 00 00 01");
+  assertEquals(payloadText(new Uint8Array([0, 1]), "text"), "\0\x01");
+  assertEquals(payloadText(bytes("a\tb\r\n"), "auto"), "a\tb\r\n");
+});

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { isJson, type PayloadFormat, payloadText, size } from "./format.ts";
+import { isJson, oneLine, type PayloadFormat, payloadText, size } from "./format.ts";
 
 const MAX_BYTES = 64 * 1024;
 const FOLDED_FROM = 600;
@@ -51,10 +51,13 @@ export function Payload({ bytes, format = "auto", isPreview = false, isOpen = fa
         tabIndex={text.length < SUMMARY_LENGTH ? undefined : 0}
       >{show?.(text) ?? text}</pre>
       {isCut && <small>Only the first {size(Math.min(bytes!.length, MAX_BYTES))} are shown.</small>}
+      {isCut && !isPreview && (
+        <button type="button" onClick={() => download(bytes!)}>Download</button>
+      )}
     </>
   );
   if (isOpen) return whole();
-  const line = show ? text.replace(/\n */g, " ") : text;
+  const line = show ? oneLine(text) : text;
   const [short, limit] = format === "auto" ? [line, SUMMARY_LENGTH] : [text, FOLDED_FROM];
   if (short.length < limit && !isCut) return <pre>{show?.(short) ?? short}</pre>;
   const start = line.slice(0, SUMMARY_LENGTH);
@@ -67,6 +70,14 @@ export function Payload({ bytes, format = "auto", isPreview = false, isOpen = fa
       {isUnfolded && whole()}
     </details>
   );
+}
+
+function download(bytes: Uint8Array): void {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob([bytes.slice()], { type: "application/octet-stream" }));
+  link.download = "payload.bin";
+  link.click();
+  URL.revokeObjectURL(link.href);
 }
 
 function colored(json: string): ComponentChildren {

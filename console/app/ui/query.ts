@@ -17,10 +17,11 @@ const RETRY_MS = 5000;
 
 /**
  * Calls `load` when `inputs` change, after a failure, and `everyMs` after each result. Periodic
- * reloading stops if `everyMs` is `null` or `isFinal` accepts the result.
+ * reloading stops if `everyMs` is `null` or `isFinal` accepts the result. The signal of `load`
+ * aborts once its result is no longer wanted.
  */
 export function useQuery<Data>(
-  load: () => Promise<Data>,
+  load: (signal: AbortSignal) => Promise<Data>,
   inputs: readonly unknown[],
   everyMs: number | null | ((data: Data) => number) = 5000,
   isFinal?: (data: Data) => boolean,
@@ -40,7 +41,10 @@ export function useQuery<Data>(
           signal: stop.signal,
         });
       }
-      const outcome = await load().then((data) => ({ data }), (error: Error) => ({ error }));
+      const outcome = await load(stop.signal).then(
+        (data) => ({ data }),
+        (error: Error) => ({ error }),
+      );
       if (stop.signal.aborted) return;
       setState((last) => ({
         subject,

@@ -1,7 +1,8 @@
 // Tables, and pages of long ones. Rule: only one page of rows is ever in the document.
 
 import type { ComponentChildren, JSX } from "preact";
-import { useState } from "preact/hooks";
+import { pageIn, pageText, setParameters } from "../route.ts";
+import { useScope } from "../scope.ts";
 import { count, includes } from "./format.ts";
 import { PAGE_ROWS } from "./page_size.ts";
 import { Empty } from "./states.tsx";
@@ -20,7 +21,7 @@ export interface TableProps<Row> {
   /** The table's name for screen readers. */
   readonly label: string;
   readonly rows: readonly Row[];
-  /** Identifies a row, so that its open dialog stays with it when the rows change. */
+  /** Identifies a row, so that the focus stays with it when the rows change. */
   readonly rowKey: (row: Row) => string | number;
   readonly columns: readonly Column<Row>[];
   /** Shown if there are no rows. */
@@ -62,8 +63,12 @@ export function Table<Row>({ label, rows, rowKey, columns, empty }: TableProps<R
 export function PagedTable<Row>(
   { textOf, ...props }: TableProps<Row> & { textOf?: (row: Row) => string },
 ): JSX.Element {
-  const [filter, setFilter] = useState("");
-  const [rows, pager] = usePage(props.rows.filter((row) => includes(textOf?.(row) ?? "", filter)));
+  const list = props.label.toLowerCase().replaceAll(" ", "-");
+  const filter = useScope().parameters.get(`${list}-filter`) ?? "";
+  const setFilter = (text: string) =>
+    setParameters({ [`${list}-filter`]: text, [`${list}-page`]: "" });
+  const matching = props.rows.filter((row) => includes(textOf?.(row) ?? "", filter));
+  const [rows, pager] = usePage(list, matching);
   const hasRows = props.rows.length > 0;
   return (
     <>
@@ -92,14 +97,16 @@ export function PagedTable<Row>(
 
 /**
  * Paginates `all`. Returns the current page, the pagination control, and a function that turns to
- * the page containing a given index.
+ * the page containing a given index. The page's number is the URL's parameter `LIST-page`.
  */
 export function usePage<Row>(
+  list: string,
   all: readonly Row[],
   noun = "",
   pageRows = PAGE_ROWS,
 ): [readonly Row[], ComponentChildren, (index: number) => void] {
-  const [wanted, setPage] = useState(0);
+  const wanted = pageIn(useScope().parameters, `${list}-page`);
+  const setPage = (index: number) => setParameters({ [`${list}-page`]: pageText(index) });
   const last = Math.max(0, Math.ceil(all.length / pageRows) - 1);
   const page = Math.min(wanted, last);
   const first = page * pageRows;
