@@ -150,8 +150,9 @@ async function fetchUnlessSilent(
   const answered = new AbortController();
   const probe = async (): Promise<void> => {
     const signal = AbortSignal.any([answered.signal, AbortSignal.timeout(READY_TIMEOUT_MS)]);
+    const request = { client: init.client, signal };
     try {
-      const response = await fetch(`${url}/v1/system/ready`, { client: init.client, signal });
+      const response = await fetch(`${url}/v1/system/ready`, request);
       await response.body?.cancel();
     } catch (error) {
       if (!answered.signal.aborted) silent.abort(error);
