@@ -33,7 +33,7 @@ export function size(bytes: number): string {
   return `${count(bytes / unitBytes)} ${unit}`;
 }
 
-/** Formats a duration without rounding, as a setting needs it: in the largest unit that divides it. */
+/** Formats a duration without rounding, in the largest unit that divides it. */
 export function exactDuration(ms: number): string {
   return exactly(ms, DURATIONS, "ms");
 }
