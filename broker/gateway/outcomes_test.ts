@@ -35,6 +35,7 @@ const WRITES: Record<string, Body> = {
   publish: (value) => ({ data: value }),
   addJobs: (value) => ({ data: value }),
   cancelJob: () => ({}),
+  cancelJobs: () => ({}),
   retryJob: () => ({}),
   sendValue: (value) => ({ data: value }),
   extendClaim: () => ({ visibilityMs: 1000 }),
@@ -46,6 +47,10 @@ const WRITES: Record<string, Body> = {
   putQueue: () => ({ concurrency: 1 }),
   putSchedule: (value) => ({ everyMs: 1000, data: value }),
   deleteSchedule: () => ({}),
+};
+const QUERIES: Record<string, Record<string, string[]>> = {
+  listJobs: { state: ["waiting"] },
+  cancelJobs: { key: ["k"] },
 };
 /** Routes whose write goes to the control plane, not to a broker. */
 const OTHERS = ["createToken", "putStream", "putCache"];
@@ -65,7 +70,7 @@ async function check(id: string, fault: Fault): Promise<void> {
   if (isTooLarge && !content?.length) return;
   const text = JSON.stringify(content?.(isTooLarge ? LARGE : "v") ?? {});
   const body = bodyOf(route, new TextEncoder().encode(text));
-  const query = queryOf(route, id === "listJobs" ? { state: ["waiting"] } : {});
+  const query = queryOf(route, QUERIES[id] ?? {});
   const { error } = await underFault(fault, (client) => {
     const felix = client.namespace("default");
     const call = { client, felix, params: PARAMS, query, body, ...REQUEST };

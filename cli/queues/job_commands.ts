@@ -14,6 +14,7 @@ import type {
   StepFailure,
 } from "@felix/client";
 import { fromJson, fromUtf8, JOB_STATES } from "@felix/client/internal";
+import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";
@@ -190,13 +191,14 @@ async function list(call: Call): Promise<void> {
     usageError(`--state takes one of ${JOB_STATES.join(", ")}`);
   }
   const max = call.flags.count("max") ?? DEFAULT_LISTED;
-  const order = { newestFirst: call.flags.has("newest") };
+  const key = call.flags.text("key");
+  const options = { newestFirst: call.flags.has("newest"), ...key !== undefined && { key } };
   const unfinished = ["active", "retrying", "dead", "waiting", "parked", "delayed"] as const;
   await using client = await call.connect();
   const jobs: RawJob[] = [];
   for (const each of state === undefined ? unfinished : [state]) {
     if (jobs.length > max) break;
-    for await (const job of queueOf(client, call).jobs(each, order)) {
+    for await (const job of queueOf(client, call).jobs(each, options)) {
       if (jobs.push(job) > max) break;
     }
   }
@@ -293,6 +295,19 @@ async function change(
   }
 }
 
+async function cancel(call: Call): Promise<void> {
+  const key = call.flags.text("key");
+  const hasIds = call.args.length > 1;
+  if (hasIds === (key !== undefined)) usageError("name jobs, or give --key");
+  if (key === undefined) return await change(call, "cancel", "cancelled");
+  await call.confirmInNamespace(
+    `Cancel all jobs of ${call.args[0]} with the key ${visible(key)}? They will never run.`,
+  );
+  await using client = await call.connect();
+  const cancelled = await queueOf(client, call).cancelAll({ key, force: call.flags.has("force") });
+  call.printLine({ cancelled }, `cancelled ${cancelled}`);
+}
+
 async function retry(call: Call): Promise<void> {
   if (call.flags.has("all") === call.args.length > 1) usageError("name jobs, or give --all");
   if (!call.flags.has("all")) return await change(call, "retry", "retried");
@@ -326,6 +341,7 @@ export const JOB_COMMANDS: readonly Command[] = [
     summary: "list unfinished and dead jobs, or those in one state",
     flags: {
       state: { takes: "STATE", summary: "for example delayed, parked, dead or completed" },
+      key: { takes: "KEY", summary: "only the jobs with this key" },
       newest: { summary: "start at the newest job of each state" },
       max: { takes: "N", summary: `maximum number of jobs; default ${DEFAULT_LISTED}` },
       ...GROUP,
@@ -333,6 +349,7 @@ export const JOB_COMMANDS: readonly Command[] = [
     examples: [
       "job list events",
       "job list events --state dead --json",
+      "job list events --key ada",
       "job list events --state completed --newest",
     ],
     run: list,
@@ -363,11 +380,20 @@ export const JOB_COMMANDS: readonly Command[] = [
   },
   {
     name: "job cancel",
-    takes: "QUEUE ID...",
+    takes: "QUEUE [ID...]",
     summary: "cancel delayed, waiting, retrying, parked or dead jobs, and their children",
-    flags: { force: { summary: "also cancel active jobs, and abort their handlers" }, ...GROUP },
-    examples: ["job cancel events welcome-ada", "job cancel events welcome-ada --force"],
-    run: (call) => change(call, "cancel", "cancelled"),
+    flags: {
+      key: { takes: "KEY", summary: "all jobs with this key, in place of ids" },
+      force: { summary: "also cancel active jobs, and abort their handlers" },
+      ...GROUP,
+      ...YES,
+    },
+    examples: [
+      "job cancel events welcome-ada",
+      "job cancel events welcome-ada --force",
+      "job cancel events --key ada --force --yes",
+    ],
+    run: cancel,
   },
   {
     name: "job retry",

@@ -22,6 +22,10 @@ export interface HandleSource<StreamOptions, CacheOptions> {
     name: string,
     options: StreamOptions & ValueOptions<Data, Input>,
   ): TypedStream<Data, Input | Data>;
+  /** Never matches: it makes the compiler say what a call with only a type argument lacks. */
+  stream<Data>(
+    name: "a stream with a type needs the option schema or codec; without one, it has bytes",
+  ): TypedStream<Data>;
   /** Returns a handle for a stream; sends no request. */
   stream(name: string, options?: StreamOptions): StreamHandle;
   /** Returns a handle for a cache of typed values. */
@@ -29,6 +33,10 @@ export interface HandleSource<StreamOptions, CacheOptions> {
     name: string,
     options: CacheOptions & ValueOptions<Data, Input>,
   ): TypedCache<Data, Input | Data>;
+  /** Never matches: it makes the compiler say what a call with only a type argument lacks. */
+  cache<Data>(
+    name: "a cache with a type needs the option schema or codec; without one, it has bytes",
+  ): TypedCache<Data>;
   /** Returns a handle for a cache; sends no request. */
   cache(name: string, options?: CacheOptions): CacheHandle;
 }

@@ -27,6 +27,12 @@ export interface SchemaInput<Input> {
   readonly "~standard": { readonly types?: { readonly input: Input } | undefined };
 }
 
+/** The type that a schema accepts. */
+export type InputOf<Schema> = Schema extends SchemaInput<infer Input> ? Input : never;
+
+/** The type that a schema returns. */
+export type OutputOf<Schema> = Schema extends JobSchema<infer Data> ? Data : never;
+
 /** Converts job data and results to bytes and back. */
 export interface JobCodec {
   /** Encodes a value; a returned string is stored as UTF-8. */

@@ -105,6 +105,10 @@ testsOnOneBroker("job inputs", { durable: true }, {
     type Data = z.output<typeof schema>;
     client.queue<Data, number>("events", { schema }) satisfies QueueHandle<Data, number>;
     client.queue<Data>("events", { schema }) satisfies QueueHandle<Data>;
+    type Named = QueueHandle<Data, number, Data | z.input<typeof schema>>;
+    client.queue<typeof schema, number>("events", { schema }) satisfies Named;
+    const named = client.namespace(namespace).queue<typeof schema, number>("events", { schema });
+    const _add = () => named.add({ at: "1970-01-01T00:00:01Z" });
     const _declared: QueueHandle<Data, number> = client.queue("events", { schema });
     const _id = (options: JobOptions): string | undefined => options.id;
   },

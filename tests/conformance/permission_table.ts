@@ -54,7 +54,8 @@ export const PERMISSIONS: readonly PermissionRow[] = [
         "group_describe deno.queue_describe deno.queue_list deno.kafka_ends",
       "read jobs, results, events, dead letters and schedules":
         `deno.job_get deno.job_list deno.job_finished deno.job_wait deno.queue_events
-        group_dead_letters deno.schedule_list deno.dependency_read deno.dependency_scan`,
+        group_dead_letters deno.schedule_list deno.dependency_read deno.dependency_scan
+        deno.job_watch`,
     },
   },
   {
@@ -65,7 +66,7 @@ export const PERMISSIONS: readonly PermissionRow[] = [
       "run steps and report progress":
         `deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake
         deno.job_report`,
-      "throttle a queue": "deno.queue_throttle",
+      "throttle or hold a queue": "deno.queue_throttle deno.queue_hold",
       "make a new group ordered or filtered": "deno.group_join",
     },
     implies: ["group.read"],
@@ -74,7 +75,8 @@ export const PERMISSIONS: readonly PermissionRow[] = [
     needs: ["group.consume", "stream.publish"],
     allows: {
       "cancel, promote and remove jobs":
-        "deno.job_cancel deno.job_cancel_many deno.job_promote deno.job_prune deno.job_remove",
+        `deno.job_cancel deno.job_cancel_many deno.job_cancel_key deno.job_promote deno.job_prune
+        deno.job_remove`,
     },
   },
   {

@@ -47,6 +47,7 @@ import "./job_control_test.ts";
 import "./job_cost_test.ts";
 import "./job_inputs_test.ts";
 import "./job_isolation_test.ts";
+import "./job_keys_test.ts";
 import "./job_lifecycle_slow_test.ts";
 import "./job_options_test.ts";
 import "./job_overlap_test.ts";

@@ -260,3 +260,33 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals(shards.size, 8, "shards with a backlog take turns");
   });
 });
+
+Deno.test("requests about many jobs", async (test) => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+
+  await test.step("the jobs of one key are listed by pages, and cancelled", async () => {
+    const jobs = ["ada", "bob", "ada", "ada"].map((key, data) => ({ key, data }));
+    const later = jobs.map((job) => ({ ...job, delayMs: 3_600_000 }));
+    await api("POST queues/mail/jobs", [...jobs, ...later]);
+    for (const state of ["waiting", "delayed"]) {
+      const list = async (more: string) =>
+        (await api(`GET queues/mail/jobs?state=${state}&key=ada&limit=1${more}`)).json;
+      const second = await list("&skip=1");
+      const third = await list(`&cursor=${second.nextCursor}`);
+      assertEquals([second.jobs[0].data, third.jobs[0].data, third.nextCursor], [2, 3, undefined]);
+    }
+    assertEquals((await api("DELETE queues/mail/jobs")).status, 400);
+    assertEquals((await api("DELETE queues/mail/jobs?key=ada")).json, { cancelled: 6 });
+    const { waiting, delayed } = (await api("GET queues/mail")).json;
+    assertEquals([waiting, delayed], [1, 1]);
+  });
+
+  await test.step("a worker that fails a job can hold the whole queue", async () => {
+    await api("POST queues/sms/jobs", [{ data: 1 }, { data: 2 }]);
+    const [job] = (await api("POST queues/sms/claims", {})).json;
+    const body = { error: "429", delayMs: 60_000, wholeQueue: true };
+    assertEquals(codeOf(await api(`POST queues/sms/claims/${job.receipt}/fail`, body)), "204");
+    assertEquals((await api("POST queues/sms/claims", { waitMs: 0 })).json, []);
+  });
+});

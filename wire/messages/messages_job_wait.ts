@@ -35,3 +35,26 @@ export interface JobWaitedMessage extends WithRequestId {
   /** The indexes of jobs that the shard does not know. */
   readonly unknown: readonly number[];
 }
+
+/**
+ * Waits until one of up to 128 running jobs has more step entries than its worker knows, as it has
+ * after a value was sent to it; answered by `deno.job_watched`.
+ */
+export interface JobWatchMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_watch";
+  /** The offsets of the jobs. */
+  readonly offsets: readonly bigint[];
+  /** For each of `offsets`, how many step entries the worker has loaded or saved. */
+  readonly entries: readonly number[];
+  /** Maximum wait in milliseconds; it also ends when the client finishes its side of the stream. */
+  readonly wait_ms: number;
+}
+
+/** The response to `deno.job_watch`. */
+export interface JobWatchedMessage extends WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_watched";
+  /** For each job of the request, how many step entries it has now. */
+  readonly entries: readonly number[];
+}

@@ -157,6 +157,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("limit", U32),
     optional("with_retrying", BOOL),
     optional("priorities", PRIORITY_RANGE),
+    optional("key", BYTES),
   ),
   message(
     "deno.job_page",
@@ -167,6 +168,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("skipped", U32),
     optional("with_retrying", BOOL),
     optional("by_priority", BOOL),
+    optional("by_key", BOOL),
   ),
   message(
     "deno.queue_configure",

@@ -27,4 +27,17 @@ export const JOB_WAIT_MESSAGES: readonly MessageSchema[] = [
     required("jobs", list(JOB_ENTRY)),
     required("unknown", list(U32)),
   ),
+  message(
+    "deno.job_watch",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("stream", TEXT),
+    required("shard", U32),
+    required("request_id", U64),
+    required("group", TEXT),
+    required("offsets", list(U64)),
+    required("entries", list(U32)),
+    required("wait_ms", U32),
+  ),
+  message("deno.job_watched", required("request_id", U64), required("entries", list(U32))),
 ];

@@ -120,12 +120,13 @@ const fail = route({
     ),
     retry: z.boolean().default(true).describe("`false`: the job is dead at once."),
     delayMs: WHOLE.optional().describe("Default: the back-off of the job or the queue."),
+    wholeQueue: z.boolean().optional().describe("Delivers no job of the queue for `delayMs`."),
   }).meta({ title: "JobFailure" }),
   responses: { 204: ["It is retried, or dead after its last attempt", null] },
   async handle(call) {
-    const { error, retry, delayMs } = call.body;
+    const { error, retry, delayMs, wholeQueue = false } = call.body;
     const held = queueOf(call).claimed(call.params["receipt"]!);
-    await held.fail(error, { retry, ...delayMs !== undefined && { delayMs } });
+    await held.fail(error, { retry, wholeQueue, ...delayMs !== undefined && { delayMs } });
     return NO_CONTENT;
   },
 });

@@ -5,7 +5,7 @@
 import { backgroundTimeout, nextTurn } from "../../runtime/runtime.ts";
 import { startTimeout } from "../../internal/timeout.ts";
 
-/** While steps run, a call that waits for children or a value checks this often, at first. */
+/** While steps run, a call that waits for children checks this often, at first. */
 const FIRST_CHECK_MS = 1000;
 
 /** What a call waits for. */
@@ -14,6 +14,8 @@ export interface Wait {
   readonly untilMs: number;
   /** How many wake-ups end the wait earlier; absent if only time does. */
   readonly wakes?: number;
+  /** Whether `check` is called when a wake-up arrives, so that the call need not poll. */
+  readonly isWatched?: boolean;
 }
 
 /** The state of a call that has not settled. `resume` continues the call. */
@@ -111,7 +113,8 @@ export class CallOrder {
   wait(call: Call, wait: Wait): Promise<void> {
     const nowMs = this.#nowMs();
     const pauseMs = Math.max(FIRST_CHECK_MS, (nowMs - (this.#firstWaitMs ??= nowMs)) / 4);
-    const checkMs = Math.min(wait.untilMs, wait.wakes === undefined ? Infinity : nowMs + pauseMs);
+    const polls = wait.wakes !== undefined && !wait.isWatched;
+    const checkMs = Math.min(wait.untilMs, polls ? nowMs + pauseMs : Infinity);
     return new Promise((resume) => this.#move(call, { is: "waiting", wait, checkMs, resume }));
   }
 

@@ -4,7 +4,12 @@
 // every backup of the parent has, so a restored parent finds its children, and adds missing ones.
 
 import { CHILD_ID_PREFIX, JOB_LIMITS, type JobEntry } from "@felix/wire";
-import { JobError, NotFoundError, StaleClaimError } from "../../errors/classes.ts";
+import {
+  InvalidArgumentError,
+  JobError,
+  NotFoundError,
+  StaleClaimError,
+} from "../../errors/classes.ts";
 import type { FelixClaim } from "../../groups/claim.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { cancelChildren, childBatches, holdChildren, linkTo } from "../child_requests.ts";
@@ -97,7 +102,13 @@ export function plannedChildren({ name, store, link, items }: ChildrenCall): Chi
   const set = store.first(name, "planned")?.children;
   if (set === undefined) return undefined;
   const isSame = set.count === items.length && set.queue === link.scope.route.name;
-  refuse(isSame ? null : `"${name}" had ${set.count} children in ${set.queue} before`, OPERATION);
+  if (!isSame) {
+    const message = `"${name}" had ${set.count} children in ${set.queue} before, and now has ` +
+      `${items.length} in ${link.scope.route.name}: keep the old code for such jobs behind ` +
+      `job.patched and retry the job, or add the children afresh with felix job retry --rerun`;
+    const detail = { reason: "children_changed" };
+    throw new InvalidArgumentError({ message, operation: OPERATION, detail });
+  }
   if (set.digest === undefined || set.digest === digestOf(items)) return set;
   const hint = "compute them in a step, so that every run has the same";
   refuse(`"${name}" had other items before: ${hint}`, OPERATION);

@@ -47,12 +47,14 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
   refuse(typeof step.run === "function" ? null : "a step needs a function", OPERATION);
   const options = withDefaults(run, step.options);
   return await run.call<Value>(name, "step", async (call, caller) => {
+    const isPaused = run.pause.isInForce && caller() === "open";
     for (let before: Entry | undefined;;) {
       const met = failuresMet.get(name) ?? 0;
       const stored = store.current(name, "failed")[met] ?? store.first(name, "step");
       if (stored === undefined && before !== undefined) {
         while (store.nowMs < before.until!) await order.wait(call, { untilMs: before.until! });
       }
+      if (stored === undefined && isPaused) await run.pause.wait(call);
       const { entry, thrown }: Outcome = stored === undefined
         ? await attempt(run, call, step, options, (before?.attempt ?? 0) + 1, caller)
         : { entry: stored };

@@ -47,13 +47,17 @@ export async function runWaitFor<Value>(
     const untilMs = (store.first(name, "wait") ?? await begin(run, call, name, "wait", checkedMs))
       .until!;
     while (!store.first(name, "received")) {
-      if (store.nowMs < untilMs) await order.wait(call, { untilMs, wakes: 1 });
+      if (store.nowMs < untilMs) {
+        await order.wait(call, { untilMs, wakes: 1, isWatched: run.values.start(run.job.claim) });
+      }
       order.set(call, "checking");
+      if (store.first(name, "received")) break;
       await (store.nowMs < untilMs ? store.reload() : store.timeOut(name));
     }
     const { at, timedOut, data } = store.first(name, "received")!;
     await wake(run, call, name, timedOut ? untilMs : at);
     store.awaited.delete(name);
+    run.pause.answered(name);
     try {
       return { value: timedOut ? undefined : decodeSent(link.codec, name, data!) as Value };
     } catch (cause) {

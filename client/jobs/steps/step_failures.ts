@@ -70,6 +70,16 @@ export class StepFailures {
     if (latest !== undefined && latest.call.outer === call.outer) latest.hasLedToCall = true;
   }
 
+  /** Whether this run has made the call `name`. */
+  wasCalled(name: string): boolean {
+    return this.#called.has(name);
+  }
+
+  /** The entry of the failure that the handler got last, unless a call has settled since. */
+  get latest(): Entry | undefined {
+    return this.#latest?.entry;
+  }
+
   /** Notes that a call has settled, with `failure` if it threw. */
   settled(failure: Failure | undefined): void {
     if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;

@@ -1,11 +1,14 @@
 // Turns a job's stored entries into the list of calls that `info({ steps: true })` returns. Pure.
 
-import { JOB_LIMITS } from "@felix/wire";
+import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { decoded } from "../../values/codec.ts";
 import type { JobCall, JobStep } from "../queue_types.ts";
 import type { JobCodec } from "../../values/value_types.ts";
-import { childId, type StepEntry } from "../step_format.ts";
+import { childId, type Pause, type StepEntry } from "../step_format.ts";
 import { withoutMarks } from "./sent_value.ts";
+
+/** The most by which the request that parks a job is taken to delay its due time. */
+const LATE_MS = 1000;
 
 /** Builds one `JobCall` per name, in the order in which the names were first stored. */
 export function callsOf(
@@ -21,6 +24,21 @@ export function callsOf(
 /** A wait's end as Unix time; `undefined` if it is so far ahead that it stands for never. */
 export function endOf<Time extends number | bigint>(untilMs: Time | undefined): Time | undefined {
   return Number(untilMs) < JOB_LIMITS.timeMs ? untilMs : undefined;
+}
+
+/** Says that a job waits because of `retryAfter`; `undefined` if it waits for another reason. */
+export function deferralOf(job: JobEntry, pause: Pause | undefined): string | undefined {
+  if (job.state !== "retrying") return undefined;
+  const failedMs = job.errors?.at(-1)?.at_ms;
+  // A job that has failed or was parked since is due at another time.
+  const isLatest = pause !== undefined && Number(failedMs ?? 0) <= pause.at &&
+    (!job.parked || (pause.awaited !== undefined && job.due_ms! <= pause.until + LATE_MS));
+  if (isLatest) {
+    const times = pause.count === 1 ? "once" : `${pause.count} times`;
+    return `the handler has called retryAfter ${times}${pause.why ? `, last ${pause.why}` : ""}`;
+  }
+  if (job.parked || failedMs !== undefined) return undefined;
+  return "the worker has deferred the job without a failure, as retryAfter does";
 }
 
 function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undefined {

@@ -158,6 +158,7 @@ export class MemoryStore {
       core,
       ask,
       pipeline: ask,
+      askAll: () => Promise.resolve([]),
       codec,
       scope: { route, group: "workers" },
       group: { stream: "test" },
@@ -168,6 +169,10 @@ export class MemoryStore {
     if (type === "deno.job_wait") {
       const jobs = ids.map((id) => this.#children.get(id));
       return { ended: [...ids.keys()], jobs, unknown: [] };
+    }
+    if (type === "deno.job_watch") {
+      const hasValue = this.#waits.keys().some((name) => this.#values.get(name) !== undefined);
+      return hasValue ? { entries: [Infinity] } : new Promise(() => {});
     }
     if (type === "deno.job_park") this.skip(Number(request.delay_ms), request.wakes);
     if (type === "deno.job_restart") {

@@ -70,6 +70,7 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
       ),
     retryAfter: (value, how) =>
       call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),
+    patched: (name) => call({ kind: "step", name }, (job) => job.patched(name)),
     idempotencyKey: (name) =>
       Promise.resolve(
         createHash("sha256").update(`${id} ${name}${round}`).digest("hex").slice(0, 32),

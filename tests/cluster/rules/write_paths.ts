@@ -286,7 +286,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
       deno.queue_events deno.queue_describe deno.queue_list deno.schedule_list deno.kafka_groups
       deno.kafka_ends topology stream_shards cache_shards shard_owners shard_inspect
       subscriptions_list deno.broker_stats deno.backup_list deno.backup_open deno.job_finished
-      deno.dependency_read deno.dependency_scan deno.limits`,
+      deno.dependency_read deno.dependency_scan deno.limits deno.job_watch`,
     http: `getEntry getCounter readRecords followRecords getJob listJobs countJobs getQueueSettings
       listSchedules`,
     kafka: `Fetch ListOffsets Metadata OffsetFetch FindCoordinator DescribeGroups ListGroups
@@ -301,15 +301,15 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     native: `cache_delete cache_delete_if deno.cache_clear deno.counter_delete trim_before
       group_discard group_delete
       deno.job_cancel deno.job_cancel_many deno.queue_drain deno.schedule_delete deno.job_prune
-      deno.job_remove`,
-    http: "deleteEntry clearCache deleteCounter cancelJob deleteSchedule",
+      deno.job_remove deno.job_cancel_key`,
+    http: "deleteEntry clearCache deleteCounter cancelJob cancelJobs deleteSchedule",
     kafka: "DeleteTopics DeleteGroups DeleteRecords OffsetDelete",
   },
   "records a consumer's progress with records that are stored already": {
     native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek
       deno.job_ack deno.job_promote deno.job_save deno.job_park deno.job_wake deno.job_hold
       deno.job_time_out deno.job_restart deno.job_rerun deno.job_report deno.job_retry
-      deno.queue_throttle deno.dependency_write deno.group_join`,
+      deno.queue_throttle deno.queue_hold deno.dependency_write deno.group_join`,
     http: "claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs",
     kafka: "OffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat",
   },

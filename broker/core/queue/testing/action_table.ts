@@ -112,7 +112,8 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     run: (world) => world.groups.actions.cancel(world.group(), NAMED),
   },
   "forced cancel": {
-    requests: ["deno.job_cancel"],
+    // A cancel by key calls this action for each of its jobs.
+    requests: ["deno.job_cancel", "deno.job_cancel_key"],
     run: (world) => world.groups.actions.cancel(world.group(), 0, true),
   },
   "cancel many": {

@@ -78,6 +78,10 @@ export const HTTP_ROWS: readonly Row[] = [
   ...routesOn("jobs", {
     addJobs: call(status("addJobs", { body: { data: 1 } })),
     cancelJob: after(addLater, status("cancelJob")),
+    cancelJobs: after(
+      (send, key) => send("addJobs", { body: { data: 1, key, ...LATER } }),
+      (send, key) => whole("cancelJobs", { query: { key } })(send),
+    ),
     sendValue: after(addLater, whole("sendValue", { body: { data: 1 } })),
     putSchedule: call(schedule),
     deleteSchedule: after(schedule, whole("deleteSchedule")),

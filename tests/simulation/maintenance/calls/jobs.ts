@@ -22,6 +22,10 @@ const WORKED = rowsOn("jobs", queue, {
   "QueueHandle.request": call((jobs) => jobs.request("echo")),
   "Job.step, Job.sleep and Job.children": call(async (jobs) => (await jobs.add("flow")).result()),
   "JobHandle.cancel": after(addLater, (jobs, id) => jobs.job(id).cancel()),
+  "QueueHandle.cancelAll": after(
+    (jobs, key) => jobs.add("echo", { key, ...LATER }),
+    (jobs, key) => jobs.cancelAll({ key }),
+  ),
   "JobHandle.promote": after(addLater, (jobs, id) => jobs.job(id).promote()),
   "JobHandle.send": after(addLater, (jobs, id) => jobs.job(id).send("go", 1)),
   "QueueHandle.schedule": call(schedule),

@@ -1,0 +1,98 @@
+// The pause that `job.retryAfter` asks for (spec/jobs.md §8). Rule: a value for an open wait
+// reaches the handler during the pause, but only the steps that the handler calls after it has
+// received that value start before the pause is over.
+
+import type { HeldClaim } from "../../groups/claim_types.ts";
+import type { Pause } from "../step_format.ts";
+import type { Call, CallOrder } from "./call_order.ts";
+import type { Entry, StepStore } from "./step_store.ts";
+
+/** The most open waits that a pause stores, which leaves the progress entry room for its log. */
+const MAX_AWAITED = 16;
+
+/** The options of `job.retryAfter`. */
+export interface PauseOptions {
+  readonly wholeKey?: boolean | undefined;
+  readonly wholeQueue?: boolean | undefined;
+}
+
+/** What `info` reports of a `retryAfter` that `step` has called, or that follows a failure. */
+export function causeOfPause(
+  step: Call | undefined,
+  failed: Entry | undefined,
+): string | undefined {
+  if (failed?.reason !== undefined) return `after "${failed.name}" had failed: ${failed.reason}`;
+  return step && `in the step "${step.name}"`;
+}
+
+/** The pause of one run's job. */
+export class JobPause {
+  readonly #store: StepStore;
+  readonly #order: CallOrder;
+  /** The waits that this run has stored with a pause. */
+  #awaited: readonly string[] = [];
+  /** Whether a wait that was open at the stored pause has returned to the handler. */
+  #isAnswered = false;
+
+  constructor(store: StepStore, order: CallOrder) {
+    this.#store = store;
+    this.#order = order;
+  }
+
+  /** The handler's own waits that have not returned. A step's waits end with its function. */
+  get openWaits(): string[] {
+    const { awaited, outers } = this.#store;
+    return [...awaited].filter((name) => !outers.has(name)).slice(0, MAX_AWAITED);
+  }
+
+  /** Whether the job was woken during a pause, and the handler has not got its value. Needs a load. */
+  get isInForce(): boolean {
+    const { nowMs, progress: { pause } } = this.#store;
+    return pause?.awaited !== undefined && !this.#isAnswered && nowMs < pause.until;
+  }
+
+  /** Notes that the wait `name` returns to the handler. */
+  answered(name: string): void {
+    this.#isAnswered ||= this.#store.progress.pause?.awaited?.includes(name) ?? false;
+  }
+
+  /** Makes a call wait until the pause that is in force has ended. */
+  async wait(call: Call): Promise<void> {
+    const untilMs = this.#store.progress.pause!.until;
+    while (this.#store.nowMs < untilMs) await this.#order.wait(call, { untilMs });
+  }
+
+  /**
+   * Stores a pause. It is left out for a job without entries or waits, which would take job memory
+   * only for that. Needs a load. Never rejects: without the entry, the job waits for the time alone.
+   */
+  async save(until: number, awaited: readonly string[], why: string | undefined): Promise<void> {
+    const store = this.#store;
+    const [firstName] = store.names;
+    if (firstName === undefined && awaited.length === 0) return;
+    const count = (store.progress.pause?.count ?? 0) + 1;
+    const pause: Pause = {
+      at: store.nowMs,
+      until,
+      count,
+      ...why !== undefined && { why },
+      ...awaited.length > 0 && { awaited },
+    };
+    try {
+      await store.saveProgress((entry) => entry.pause = pause);
+      this.#awaited = awaited;
+    } catch {
+      // If the claim is lost, parking the job reports that.
+    }
+  }
+
+  /** Returns the job to the broker until `untilMs`, or until one of the stored waits ends. */
+  park(claim: HeldClaim, untilMs: number, wholeKey: boolean): Promise<unknown> {
+    const store = this.#store;
+    if (this.#awaited.length === 0) return store.park(claim, untilMs, { whole_key: wholeKey });
+    const endsMs = this.#awaited.map((name) =>
+      store.first(name, "received") ? 0 : store.first(name, "wait")?.until ?? Infinity
+    );
+    return store.park(claim, Math.min(untilMs, ...endsMs), { wakes: 1 });
+  }
+}
