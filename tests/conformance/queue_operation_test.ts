@@ -204,6 +204,22 @@ testWithPermissions("the CLI lists, drains and promotes jobs, and shows job deta
   assertEquals((await json("job show events 0@0")).former_id, "a");
 });
 
+testWithPermissions("the CLI lists and cancels the jobs of one key", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const felix = felixAt(broker);
+  const ids = async (line: string) =>
+    JSON.parse(await done(felix, `${line} --json`)).jobs.map(({ id }: { id: string }) => id);
+  await done(felix, "job create wide 1 --id a --key ada");
+  await done(felix, "job create wide 1 --id b --key bob");
+  await done(felix, "job create wide 1 --id c --key ada --delay-ms 900000");
+  assertEquals(await ids("job list wide --key ada"), ["a", "c"]);
+  assertMatch(await fails(felix, 2, "job cancel wide"), /name jobs, or give --key/);
+  assertMatch(await fails(felix, 2, "job cancel wide b --key ada"), /name jobs, or give --key/);
+  assertMatch(await fails(felix, 2, "job cancel wide --key ada"), /--yes/);
+  assertEquals(await done(felix, "job cancel wide --key ada --yes"), "cancelled 2\n");
+  assertEquals(await ids("job list wide"), ["b"]);
+});
+
 testWithPermissions("felix shows steps and parked jobs, and cancels an active job", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const felix = felixAt(broker);

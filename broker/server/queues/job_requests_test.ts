@@ -1,11 +1,11 @@
 // What the broker makes of a request to store jobs.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import type { JobAddMessage } from "@felix/wire";
+import type { JobAddMessage, QueueHoldMessage } from "@felix/wire";
 import { GroupRefused, type NewJob, termsIn } from "../../core/mod.ts";
 import type { JournalCall } from "../request_types.ts";
 import { nameNewJobs } from "./job_identity.ts";
-import { add, putSchedule } from "./job_requests.ts";
+import { add, holdAll, putSchedule } from "./job_requests.ts";
 
 const JOB: JobAddMessage["jobs"][0] = { payload: new Uint8Array(0), expires_in_ms: 5n };
 
@@ -27,4 +27,14 @@ Deno.test("jobs get terms and origins in a cluster that has enabled no feature",
 Deno.test("a job cannot wait in a plain add", async () => {
   const request = { type: "deno.job_add", producer: "p", jobs: [{ ...JOB, waits: true }] };
   await assertRejects(() => add(request as never, {} as never), GroupRefused, "job_add_waiting");
+});
+
+Deno.test("a cluster stores no hold of a queue before deno_0_12", async () => {
+  const call = { context: { cluster: { features: new Set() } } } as unknown as JournalCall;
+  assertEquals(await holdAll({ for_ms: 1000 } as QueueHoldMessage, call), {
+    code: "feature_not_enabled",
+    message: "deno_0_12 is not enabled: run `felix feature finalize deno_0_12` once every " +
+      "broker has it",
+    reason: "deno_0_12",
+  });
 });

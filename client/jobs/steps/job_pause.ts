@@ -45,7 +45,7 @@ export class JobPause {
     return [...awaited].filter((name) => !outers.has(name)).slice(0, MAX_AWAITED);
   }
 
-  /** Whether the job was woken during a pause, and the handler has not got its value. Needs a load. */
+  /** Whether the job was woken during a pause, and the handler has no value yet. Needs a load. */
   get isInForce(): boolean {
     const { nowMs, progress: { pause } } = this.#store;
     return pause?.awaited !== undefined && !this.#isAnswered && nowMs < pause.until;
@@ -64,7 +64,7 @@ export class JobPause {
 
   /**
    * Stores a pause. It is left out for a job without entries or waits, which would take job memory
-   * only for that. Needs a load. Never rejects: without the entry, the job waits for the time alone.
+   * only for that. Needs a load. Never rejects: without the entry, no value wakes the job.
    */
   async save(until: number, awaited: readonly string[], why: string | undefined): Promise<void> {
     const store = this.#store;
