@@ -185,6 +185,7 @@ export class MemoryStore {
       core,
       ask,
       pipeline: ask,
+      askAll: () => Promise.resolve([]),
       codec,
       scope: { route, group: "workers" },
       group: { stream: "test" },
@@ -206,6 +207,7 @@ export class MemoryStore {
     if (type === "deno.output_read") {
       return { parts: [{ data: concatenated(this.#output).subarray(request.positions![0]) }] };
     }
+    if (type === "deno.job_watch") return new Promise(() => {});
     if (type === "deno.job_park") this.skip(Number(request.delay_ms), request.wakes);
     if (type === "deno.job_restart") {
       this.restarts.push(request.data!);
