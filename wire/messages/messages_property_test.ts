@@ -204,7 +204,7 @@ Deno.test("a message schema has at most 30 members, all with distinct names", ()
     assertEquals(new Set(names).size, names.length, type);
   }
   // The count covers every message of spec/wire.md §4 and spec/jobs.md §6, §10 and §12.
-  assertEquals(SCHEMAS.size, 175);
+  assertEquals(SCHEMAS.size, 181);
 });
 
 Deno.test("a shard assignment always encodes `replicas`, even if the list is empty", () => {
