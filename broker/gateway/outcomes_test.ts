@@ -21,9 +21,9 @@ type Body = (value: string) => unknown;
 
 const READS = [
   ...["getEntry", "getCounter", "readRecords", "followRecords", "claimJobs", "getJob"],
-  ...["listJobs", "countJobs", "getQueueSettings", "listSchedules"],
+  ...["listJobs", "countJobs", "getQueueSettings", "listSchedules", "followOutput"],
   // These write only after a read, which is the request that fails.
-  ...["retryDeadJobs", "runSchedule"],
+  ...["retryDeadJobs", "runSchedule", "writeOutput"],
 ];
 const WRITES: Record<string, Body> = {
   putEntry: (value) => value,
@@ -51,6 +51,7 @@ const WRITES: Record<string, Body> = {
 const QUERIES: Record<string, Record<string, string[]>> = {
   listJobs: { state: ["waiting"] },
   cancelJobs: { key: ["k"] },
+  writeOutput: { from: ["0"] },
 };
 /** Routes whose write goes to the control plane, not to a broker. */
 const OTHERS = ["createToken", "putStream", "putCache"];
@@ -68,7 +69,9 @@ async function check(id: string, fault: Fault): Promise<void> {
   const content = WRITES[id];
   const isTooLarge = fault === "above the broker's frame limit";
   if (isTooLarge && !content?.length) return;
-  const text = JSON.stringify(content?.(isTooLarge ? LARGE : "v") ?? {});
+  const text = JSON.stringify(
+    content?.(isTooLarge ? LARGE : "v") ?? (id === "writeOutput" ? [] : {}),
+  );
   const body = bodyOf(route, new TextEncoder().encode(text));
   const query = queryOf(route, QUERIES[id] ?? {});
   const { error } = await underFault(fault, (client) => {

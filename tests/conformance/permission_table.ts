@@ -18,6 +18,7 @@ export const PERMISSIONS: readonly PermissionRow[] = [
     allows: {
       "subscribe, replay, read state, and find the offset of a time":
         "subscribe stream_read offset_for_time state_get",
+      "read the output of jobs": "deno.output_find deno.output_read",
     },
   },
   {
@@ -52,10 +53,10 @@ export const PERMISSIONS: readonly PermissionRow[] = [
     allows: {
       "list and describe groups and queues":
         "group_describe deno.queue_describe deno.queue_list deno.kafka_ends",
-      "read jobs, results, events, dead letters and schedules":
+      "read jobs, results, output, events, dead letters and schedules":
         `deno.job_get deno.job_list deno.job_finished deno.job_wait deno.queue_events
         group_dead_letters deno.schedule_list deno.dependency_read deno.dependency_scan
-        deno.job_watch`,
+        deno.job_watch deno.output_find deno.output_read`,
     },
   },
   {
@@ -63,9 +64,9 @@ export const PERMISSIONS: readonly PermissionRow[] = [
     allows: {
       "poll, ack, nack, extend and dead-letter":
         "group_poll group_ack deno.job_ack group_nack group_extend group_dead_letter",
-      "run steps and report progress":
+      "run steps and `onEnd`, and report progress and output":
         `deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake
-        deno.job_report`,
+        deno.job_report deno.queue_on_end deno.output_write`,
       "throttle or hold a queue": "deno.queue_throttle deno.queue_hold",
       "make a new group ordered or filtered": "deno.group_join",
     },

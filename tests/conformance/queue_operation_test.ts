@@ -282,3 +282,25 @@ testWithPermissions("felix shows steps and parked jobs, and cancels an active jo
   assertEquals([reset.key_rate, reset.backoff], [null, null]);
   await fails(felix, 2, "queue update events --backoff soon");
 });
+
+testWithPermissions("the CLI prints a job's output", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const felix = felixAt(broker);
+  const queue = client.queue("wide");
+  const job = await queue.add(0, { id: "a" });
+  const [claim] = await queue.claim();
+  await claim!.writeOutput(["Hel", "p"], { from: 0 });
+  await claim!.writeOutput(["lo\n", { tool: 1 }], { from: 1 });
+  assertEquals(await done(felix, "job output wide a"), 'Hello\n{"tool":1}\n');
+  const following = done(felix, "job output wide a --follow --json");
+  await claim!.complete();
+  const items = (await following).trim().split("\n").map((line) => JSON.parse(line).type);
+  assertEquals(items, ["chunk", "chunk", "discard", "chunk", "chunk", "end"]);
+  assertEquals(
+    await done(felix, `job output wide ${job.id} --follow`),
+    'Help\nHello\n{"tool":1}\n',
+  );
+  await (await queue.add(0, { id: "b" })).cancel();
+  assertMatch(await fails(felix, 1, "job output wide b --follow"), /was cancelled/);
+});

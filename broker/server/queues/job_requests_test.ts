@@ -1,11 +1,13 @@
 // What the broker makes of a request to store jobs.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import type { JobAddMessage, QueueHoldMessage } from "@felix/wire";
+import type { JobAddMessage } from "@felix/wire";
 import { GroupRefused, type NewJob, termsIn } from "../../core/mod.ts";
+import { featureRefusal } from "../record_forms.ts";
+import { REQUESTS } from "../request_table.ts";
 import type { JournalCall } from "../request_types.ts";
 import { nameNewJobs } from "./job_identity.ts";
-import { add, holdAll, putSchedule } from "./job_requests.ts";
+import { add, putSchedule } from "./job_requests.ts";
 
 const JOB: JobAddMessage["jobs"][0] = { payload: new Uint8Array(0), expires_in_ms: 5n };
 
@@ -29,12 +31,14 @@ Deno.test("a job cannot wait in a plain add", async () => {
   await assertRejects(() => add(request as never, {} as never), GroupRefused, "job_add_waiting");
 });
 
-Deno.test("a cluster stores no hold of a queue before deno_0_12", async () => {
-  const call = { context: { cluster: { features: new Set() } } } as unknown as JournalCall;
-  assertEquals(await holdAll({ for_ms: 1000 } as QueueHoldMessage, call), {
-    code: "feature_not_enabled",
-    message: "deno_0_12 is not enabled: run `felix feature finalize deno_0_12` once every " +
-      "broker has it",
-    reason: "deno_0_12",
-  });
+Deno.test("a cluster stores no hold, final run or output before deno_0_12", () => {
+  for (const type of ["deno.queue_hold", "deno.queue_on_end", "deno.output_write"] as const) {
+    const context = { settings: {}, cluster: { features: new Set() } };
+    assertEquals(featureRefusal(context as never, REQUESTS[type]!.feature), {
+      code: "feature_not_enabled",
+      message: "deno_0_12 is not enabled: run `felix feature finalize deno_0_12` once every " +
+        "broker has it",
+      reason: "deno_0_12",
+    });
+  }
 });

@@ -286,9 +286,10 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
       deno.queue_events deno.queue_describe deno.queue_list deno.schedule_list deno.kafka_groups
       deno.kafka_ends topology stream_shards cache_shards shard_owners shard_inspect
       subscriptions_list deno.broker_stats deno.backup_list deno.backup_open deno.job_finished
-      deno.dependency_read deno.dependency_scan deno.limits deno.job_watch`,
+      deno.dependency_read deno.dependency_scan deno.limits deno.job_watch deno.output_find
+      deno.output_read`,
     http: `getEntry getCounter readRecords followRecords getJob listJobs countJobs getQueueSettings
-      listSchedules`,
+      listSchedules followOutput`,
     kafka: `Fetch ListOffsets Metadata OffsetFetch FindCoordinator DescribeGroups ListGroups
       DescribeConfigs DescribeCluster DescribeLogDirs`,
   },
@@ -309,8 +310,10 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek
       deno.job_ack deno.job_promote deno.job_save deno.job_park deno.job_wake deno.job_hold
       deno.job_time_out deno.job_restart deno.job_rerun deno.job_report deno.job_retry
-      deno.queue_throttle deno.queue_hold deno.dependency_write deno.group_join`,
-    http: "claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs",
+      deno.queue_throttle deno.queue_hold deno.dependency_write deno.group_join deno.queue_on_end
+      deno.output_write`,
+    http: `claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs
+      writeOutput`,
     kafka: "OffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat",
   },
   "has no data of its own: it brings a stored schedule's tick forward": {
