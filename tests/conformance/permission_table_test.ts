@@ -7,7 +7,7 @@ import { type JsonMember, type JsonShape, SCHEMAS } from "@felix/wire/internal";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { json, readJson } from "./frames.ts";
-import { PERMISSIONS } from "./permission_table.ts";
+import { type PermissionRow, PERMISSIONS } from "./permission_table.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -113,14 +113,18 @@ testsOnOneBroker("permissions", { durable: true }, {
 
     const wrong: string[] = [];
     const listed = [...OPEN, KAFKA_GROUPS];
-    for (const { needs, allows } of PERMISSIONS) {
-      for (const type of Object.values(allows).flatMap(words)) {
+    const typesOf = ({ allows }: PermissionRow) => Object.values(allows).flatMap(words);
+    for (const row of PERMISSIONS) {
+      for (const type of typesOf(row)) {
         listed.push(type);
+        const rows = PERMISSIONS.filter((each) => typesOf(each).includes(type));
         for (const [actions, token] of tokens) {
           const answer = await ask(type, token);
           assert(!/malformed request|"unsupported"/.test(answer), `${type}: ${answer}`);
           const isServed = LISTS[type]?.test(answer) ?? !answer.includes('"code":"forbidden"');
-          const isAllowed = needs.every((action) => withImplied(actions).includes(action));
+          const isAllowed = rows.some(({ needs }) =>
+            needs.every((action) => withImplied(actions).includes(action))
+          );
           if (isServed !== isAllowed) wrong.push(`${type} with ${actions}: ${answer}`);
         }
       }

@@ -209,3 +209,49 @@ Deno.test("a child receives an item that JSON cannot carry unchanged", async () 
     .children("all", shipping, items as never);
   assertEquals(seen, items);
 });
+
+Deno.test("a value is there from the start, and each pause is a call", async () => {
+  const chat = (job: HandlerJob) =>
+    Promise.race([job.waitFor("stop"), job.step("generate", () => "answered")]);
+  assertEquals(await testJob({}, { values: { stop: "stopped" } }).run(chat), "stopped");
+  let requests = 0;
+  const limited = testJob({});
+  await limited.run((job) => ++requests <= 3 ? job.retryAfter(2000) : undefined);
+  assertEquals(limited.calls.length, 3);
+});
+
+Deno.test("a test job has the chunks that count, with and without a replay", async () => {
+  const chat = async (job: HandlerJob) => {
+    job.output.write("hello");
+    await job.step("answer", async ({ attempt }) => {
+      await job.output.pipe([attempt]);
+      if (attempt === 1) throw new Error("reset");
+    });
+    job.output.write("bye");
+  };
+  const [replayed, direct] = [testJob({}), testJob({})];
+  await replayed.run(chat);
+  await chat(direct);
+  assertEquals([replayed.chunks, direct.chunks], [["hello", 2, "bye"], ["hello", 2, "bye"]]);
+});
+
+Deno.test("a test job runs onEnd after each kind of ending", async () => {
+  const ends: unknown[] = [];
+  const onEnd = async (job: EndedJob, { state, result, error }: JobEnding) => {
+    const bill = await job.step("bill", () => "real");
+    if (job.attempts === 1) throw new Error("no mail");
+    ends.push([state, result ?? error, bill]);
+  };
+  const options = { steps: { bill: () => "faked" } };
+  assertEquals(await testJob({}, options).run(() => 7, { onEnd }), 7);
+  const dies = () => Promise.reject(new Error("refused"));
+  await assertRejects(() => testJob({}, options).run(dies, { onEnd }), Error, "refused");
+  const signal = AbortSignal.abort(new Error("stop"));
+  await assertRejects(() => testJob({}, { signal }).run(() => 7, { onEnd }), Error, "stop");
+  assertEquals(ends, [
+    ["completed", 7, "faked"],
+    ["dead", "Error: refused", "faked"],
+    ["cancelled", undefined, "real"],
+  ]);
+  await assertRejects(() => testJob({}).run(() => 7, { onEnd: dies }), Error, "refused");
+});

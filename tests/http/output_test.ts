@@ -38,7 +38,7 @@ Deno.test("a worker writes output and claims a final run over HTTP", async () =>
   const after = (id: string) => api(path, undefined, { "last-event-id": id });
   assertEquals(eventsIn((await after(events[2]![0]!)).text), events.slice(3));
   assertEquals(codeOf(await after(events[4]![0]!)), "204");
-  assertEquals(codeOf(await after("7")), "400 invalid_argument");
+  assertEquals(codeOf(await after("7")), "400 invalid_request");
   assertEquals(codeOf(await api("GET queues/mail/jobs/b/output")), "404 job_unknown");
 
   const as = async (permission: string) =>

@@ -10,7 +10,7 @@ const NOT_ACTIONS = {
     deno.queue_events deno.queue_describe deno.schedule_list deno.dependency_read
     deno.dependency_scan deno.job_watch deno.output_find deno.output_read`,
   "is a worker's, under the transitions of B15": `group_poll group_extend group_dead_letter
-    deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake`,
+    deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake deno.output_write`,
   "does not depend on the job's state, and leaves it unchanged": "deno.job_report deno.job_hold",
   "concerns a whole group or a schedule": `group_seek group_delete deno.queue_configure
     deno.group_join deno.group_update deno.queue_create deno.queue_on_end
