@@ -1,7 +1,7 @@
 // `onEnd` and the output of jobs on a real broker (spec/jobs.md §13, §14).
 
 import type { JobHandle, OutputOptions } from "@felix/client";
-import { ForbiddenError, InvalidArgumentError, JobError } from "@felix/client/errors";
+import { AuthError, InvalidArgumentError, JobError } from "@felix/client/errors";
 import { TimeoutError } from "@felix/client/errors";
 import type { QueueLink } from "@felix/client/internal";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -172,8 +172,8 @@ testsOnOneBroker("the output of jobs", { durable: true }, {
       const { id } = await queue.add("other", options);
       await assertRejects(() => shown(ada.queue("events").job(id)), JobError, "unknown");
     }
-    await assertRejects(() => ada.queue("events").job(own.id).info(), ForbiddenError);
-    await assertRejects(() => shown(producer.queue("events").job(own.id)), ForbiddenError);
+    await assertRejects(() => ada.queue("events").job(own.id).info(), AuthError);
+    await assertRejects(() => shown(producer.queue("events").job(own.id)), AuthError);
     const link = await (ada.queue("events") as never as { link(): Promise<QueueLink> }).link();
     const lists = { offsets: [0n, 1n], positions: [0, 0], hashes: [0, 0], wait_ms: 0 };
     const { parts } = await link.ask(0, "deno.output_read", lists, {});
@@ -293,7 +293,7 @@ testsOnOneBroker("onEnd", { durable: true }, {
     await poll(() => ends === 1);
     assertEquals((await limited.queues()).map(({ group }) => group), ["workers", "workers.end"]);
     const namesake = limited.queue("events", { group: "other.end" });
-    await assertRejects(() => namesake.claim({ waitMs: 0 }), ForbiddenError);
-    await assertRejects(() => namesake.counts(), ForbiddenError);
+    await assertRejects(() => namesake.claim({ waitMs: 0 }), AuthError);
+    await assertRejects(() => namesake.counts(), AuthError);
   },
 });

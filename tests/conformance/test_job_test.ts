@@ -1,6 +1,6 @@
 // The job of the testing entry, which runs a handler without a broker.
 
-import type { HandlerJob, QueueHandle } from "@felix/client";
+import type { EndedJob, HandlerJob, JobEnding, QueueHandle } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import process from "node:process";
@@ -110,7 +110,7 @@ Deno.test("a test job takes the branches that a worker would", async () => {
   await job.sleep("last", 86_400_000);
 });
 
-Deno.test("`run` replays a handler after every wait, and records each call once", async () => {
+Deno.test("`run` replays a handler whenever it has parked, and records each call once", async () => {
   let [runs, tries] = [0, 0];
   const children = { labels: (item: unknown) => typeof item };
   const job = testJob(null, { values: { ok: 1 }, children });
@@ -123,7 +123,7 @@ Deno.test("`run` replays a handler after every wait, and records each call once"
     for (const name of ["ok", "no"]) values.push(await job.waitFor(name, { timeoutMs: 1e6 }));
     return [charge, labels, values];
   }, { steps: { attempts: 2, backoff: { baseMs: 60_000 } } });
-  assertEquals(result, ["run 6", ["string"], [1, null]]);
+  assertEquals(result, ["run 5", ["string"], [1, null]]);
   assertEquals(job.calls.map(({ name }) => name), ["charge", "day", "labels", "ok", "no"]);
 });
 

@@ -7,7 +7,7 @@ import { JobError, StaleClaimError } from "../../errors/classes.ts";
 import { pauseAfter, type QueueLink } from "../queue_link.ts";
 import type { OutputItem } from "../queue_types.ts";
 import { cursorOf, FrameReader, type Mark, START } from "./output_format.ts";
-import { readStored } from "./output_reads.ts";
+import { awaitOutput, readStored } from "./output_reads.ts";
 
 /** How long one request waits for a delayed job. */
 const DELAYED_MS = 5000;
@@ -54,7 +54,7 @@ export async function* followOutput<Chunk>(
   const { signal } = guard;
   const read = (): Promise<OutputPart | undefined> =>
     follows
-      ? link.jobs.outputReads.read(link, job, frames.received, signal)
+      ? awaitOutput(link, job, frames.received, signal)
       : readStored(link, job, frames.received, { signal });
   for (;;) {
     const part = await outlast(guard, read, pause).catch((error) => {

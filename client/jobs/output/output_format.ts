@@ -12,7 +12,7 @@ export interface Chunk {
 /** A chunk, or a discard that leaves only the first `keep` chunks. */
 export type Frame = Chunk | { readonly keep: number };
 
-/** The end of the first bytes of an output. A broker can tell from it whether it has those bytes. */
+/** The end of the first bytes of an output, from which a broker can tell whether it has them. */
 export interface Mark {
   readonly position: number;
   /** The 32-bit FNV-1a of the bytes. */

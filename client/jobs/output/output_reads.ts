@@ -33,41 +33,47 @@ interface SharedPoll {
   interrupt: AbortController | null;
 }
 
-export class OutputReads {
-  readonly #polls = new Map<string, Set<SharedPoll>>();
+/** The polls of each client, by group and shard. */
+const POLLS = new WeakMap<QueueLink["jobs"], Map<string, Set<SharedPoll>>>();
 
-  /** Resolves once the job has output after `mark`, or has ended. It never settles after `signal`. */
-  read(link: QueueLink, job: JobPosition, mark: Mark, signal: AbortSignal): Promise<OutputPart> {
-    const { route, group } = link.scope;
-    const key = JSON.stringify([route.namespace, route.name, group, job.shard, job.origin]);
-    const polls = this.#polls.get(key) ?? new Set();
-    this.#polls.set(key, polls);
-    const known = polls.values().find(({ readers }) => readers.size < JOB_LIMITS.batch);
-    const poll = known ?? { readers: new Set(), interrupt: null };
-    const { promise, resolve, reject } = Promise.withResolvers<OutputPart>();
-    const reader = {
-      offset: job.offset,
-      position: mark.position,
-      hash: mark.hash,
-      resolve,
-      reject,
-    };
-    const leave = (): void => {
-      poll.readers.delete(reader);
-      if (poll.readers.size === 0) poll.interrupt?.abort(null);
-    };
-    poll.readers.add(reader);
-    poll.interrupt?.abort(null);
-    signal.addEventListener("abort", leave);
-    if (known === undefined) {
-      polls.add(poll);
-      void serve(link, job, poll, () => {
-        polls.delete(poll);
-        if (polls.size === 0) this.#polls.delete(key);
-      });
-    }
-    return promise.finally(() => signal.removeEventListener("abort", leave));
+/** Resolves once the job has output after `mark`, or has ended. It never settles after `signal`. */
+export function awaitOutput(
+  link: QueueLink,
+  job: JobPosition,
+  mark: Mark,
+  signal: AbortSignal,
+): Promise<OutputPart> {
+  const byShard = POLLS.get(link.jobs) ?? new Map<string, Set<SharedPoll>>();
+  POLLS.set(link.jobs, byShard);
+  const { route, group } = link.scope;
+  const key = JSON.stringify([route.namespace, route.name, group, job.shard, job.origin]);
+  const polls = byShard.get(key) ?? new Set();
+  byShard.set(key, polls);
+  const known = polls.values().find(({ readers }) => readers.size < JOB_LIMITS.batch);
+  const poll = known ?? { readers: new Set(), interrupt: null };
+  const { promise, resolve, reject } = Promise.withResolvers<OutputPart>();
+  const reader = {
+    offset: job.offset,
+    position: mark.position,
+    hash: mark.hash,
+    resolve,
+    reject,
+  };
+  const leave = (): void => {
+    poll.readers.delete(reader);
+    if (poll.readers.size === 0) poll.interrupt?.abort(null);
+  };
+  poll.readers.add(reader);
+  poll.interrupt?.abort(null);
+  signal.addEventListener("abort", leave);
+  if (known === undefined) {
+    polls.add(poll);
+    void serve(link, job, poll, () => {
+      polls.delete(poll);
+      if (polls.size === 0) byShard.delete(key);
+    });
   }
+  return promise.finally(() => signal.removeEventListener("abort", leave));
 }
 
 /** Reads what follows `mark` now; `undefined` if nothing does, and the job has not ended. */

@@ -10,7 +10,7 @@ import { monotonicMs } from "../../runtime/runtime.ts";
 import type { CallOptions } from "../../types.ts";
 import { pauseAfter, type QueueLink } from "../queue_link.ts";
 import { FULL_PAUSE_MS, isBrokerFull } from "../steps/step_store.ts";
-import type { Append } from "./output_writer.ts";
+import type { Append, OutputSink, SentOutput } from "./output_sink.ts";
 
 const OPERATION = "job.output";
 /** The shortest interval between requests, unless a step or job waits for its output. */
@@ -18,18 +18,6 @@ const INTERVAL_MS = 100;
 /** A request costs by its jobs, so one with many is followed by a longer pause. */
 const JOBS_PER_MS = 4;
 const REQUEST_BYTES = 1024 * 1024;
-
-/** The output of one running job, as its sender sees it. */
-export interface SentOutput {
-  /** The job's current claim. */
-  readonly claim: Delivery;
-  /** The append to send; `null` if there is none, or the run is over. */
-  nextAppend(): Append | null;
-  /** The broker has that append. */
-  confirm(): void;
-  /** The broker will never take that append. */
-  fail(error: unknown): void;
-}
 
 /** An append under a claim. */
 export interface ClaimedAppend extends Append {
@@ -61,9 +49,9 @@ export function staleOutput(): StaleClaimError {
   return new StaleClaimError({ message, operation: OPERATION });
 }
 
-export class OutputSender {
+export class OutputSender implements OutputSink {
   readonly #link: QueueLink;
-  /** The outputs that may have an append. None is part of the request in flight unless added since. */
+  /** The outputs that may have an append. One in flight is here only if it was added since. */
   readonly #dirty = new Set<SentOutput>();
   #isSending = false;
   /** Whether a run waits for one of `#dirty`. */

@@ -13,15 +13,10 @@ import { ChunkList } from "./chunk_list.ts";
 import { concatenated, encodeFrame, type Frame, FrameReader } from "./output_format.ts";
 import { type Mark, markAfter, START } from "./output_format.ts";
 import { readStored } from "./output_reads.ts";
+import type { Append } from "./output_sink.ts";
 
 /** An append takes no further changes once it has this size. */
 const APPEND_BYTES = 256 * 1024;
-
-/** The bytes of one append, and the end of the output before them. */
-export interface Append {
-  readonly from: Mark;
-  readonly data: Uint8Array;
-}
 
 /** The chunks of an output, and the changes of them that a broker does not have yet. */
 export class OutputWriter {
@@ -63,7 +58,7 @@ export class OutputWriter {
     this.#length = frames.received.position;
   }
 
-  /** Applies frames of `chunks` as one change. @throws {FelixError} the output would be too large */
+  /** Applies frames of `chunks` as one change. @throws {FelixError} the output gets too large */
   change(frames: readonly Frame[]): void {
     if (frames.length === 0) return;
     const bytes = concatenated(frames.map(encodeFrame));

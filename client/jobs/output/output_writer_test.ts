@@ -40,10 +40,10 @@ function run(writer: OutputWriter, step: string, texts: readonly string[]): void
   writer.change(writer.chunks.end(step));
 }
 
-Deno.test("each step keeps exactly the chunks of its last run, in their order", () => {
+Deno.test("each step keeps exactly the chunks of its last run, in their order", async () => {
   const texts = fc.array(fc.constantFrom("a", "b", "", "é"), { maxLength: 4 });
   const runs = fc.array(fc.tuple(fc.constantFrom("", "one", "zwö"), fc.option(texts)));
-  fc.assert(fc.property(runs, fc.integer({ min: 1, max: 40 }), (runs, size) => {
+  await fc.assert(fc.property(runs, fc.integer({ min: 1, max: 40 }), (runs, size) => {
     const writer = new OutputWriter(JSON_CODEC);
     for (const [step, texts] of runs) {
       if (texts === null) writer.change(writer.chunks.drop(step));

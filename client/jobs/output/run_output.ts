@@ -7,8 +7,9 @@ import type { Delivery } from "../../groups/settle_request.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { pauseAfter, type QueueLink } from "../queue_link.ts";
 import type { Frame } from "./output_format.ts";
-import type { OutputSender, SentOutput } from "./output_sender.ts";
-import { type Append, OutputWriter } from "./output_writer.ts";
+import { OutputSender } from "./output_sender.ts";
+import type { Append, OutputSink, SentOutput } from "./output_sink.ts";
+import { OutputWriter } from "./output_writer.ts";
 
 /** A `pipe` reads no further chunk while this much is not stored. */
 const BUFFER_BYTES = 256 * 1024;
@@ -16,7 +17,7 @@ const BUFFER_BYTES = 256 * 1024;
 export class RunOutput implements SentOutput {
   readonly #writer: OutputWriter;
   readonly #job: WorkerJob;
-  readonly #sender: OutputSender;
+  readonly #sender: OutputSink;
   /** The pending `flush` calls, each with the length that it waits for. */
   #flushes: (PromiseWithResolvers<void> & { readonly length: number })[] = [];
   #failure: { readonly error: unknown } | undefined;
@@ -24,7 +25,7 @@ export class RunOutput implements SentOutput {
   constructor(link: QueueLink, job: WorkerJob) {
     this.#writer = new OutputWriter(link.codec);
     this.#job = job;
-    this.#sender = link.jobs.outputSender(link, job.claim.shard);
+    this.#sender = link.outputSinks[job.claim.shard] ??= new OutputSender(link);
   }
 
   get claim(): Delivery {

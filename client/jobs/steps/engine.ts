@@ -7,7 +7,7 @@ export { checkedCodec, encode } from "../../values/codec.ts";
 export { backoffDelay, DEFAULT_BACKOFF, resultOf } from "../job_outcomes.ts";
 export { finalHandler, finalOptions, JobRunner } from "../job_worker.ts";
 export { concatenated, FrameReader } from "../output/output_format.ts";
-export type { SentOutput } from "../output/output_sender.ts";
+export type { SentOutput } from "../output/output_sink.ts";
 export { RunningJob } from "../running_job.ts";
 export { decodeSteps, encodeStep } from "../step_format.ts";
 export type { HandlerRun } from "./handler_run.ts";

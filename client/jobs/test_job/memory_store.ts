@@ -175,7 +175,6 @@ export class MemoryStore {
       groups: { context, checkOpen },
       currentShardCount: () => 1,
       results: { wait() {} },
-      outputSender: () => ({ add: (output: SentOutput) => this.#store(output) }),
     };
     const ask = (_: number, type: string, body: object) =>
       Promise.resolve(this.#answer({ type, ...body }));
@@ -185,6 +184,7 @@ export class MemoryStore {
       core,
       ask,
       pipeline: ask,
+      outputSinks: [{ add: (output: SentOutput) => this.#store(output) }],
       askAll: () => Promise.resolve([]),
       codec,
       scope: { route, group: "workers" },

@@ -44,7 +44,8 @@ export interface RunnableJob<Data>
   extends HandlerJob<Data>, Pick<TestJob<Data>, "calls" | "chunks"> {
   /**
    * Runs `handler` from the top after every wait, restart and failed attempt, with the options of
-   * `work`. Resolves to the job's result, or rejects with the error that makes the job dead.
+   * `work`. The job has its `values` from the start, so it does not wait for those.
+   * Resolves to the job's result, or rejects with the error that makes the job dead.
    * An `onEnd` runs before that in the same way, and the error of which it dies comes first.
    * @throws {TestJobError} the job has completed without using one of its steps, values or children
    */

@@ -212,6 +212,11 @@ export const DIFFERENCES: readonly Difference[] = [
     why: "The release's guide has no rows for the requests that are new.",
   },
   {
+    test: "`run` replays a handler after every wait, and records each call once",
+    isInClient: true,
+    why: "It counts a replay for a value, which a test job now has from its start.",
+  },
+  {
     test: "a million empty records in one frame are delivered without a leak",
     why: "A batch has at most 262,144 records; send smaller ones.",
   },

@@ -2,7 +2,6 @@
 // record in a second group, which gets it only once the journal shows the job as ended in the
 // first. So an ending writes nothing more, and no crash can lose or repeat a run.
 
-import { requeue } from "../actions/job_writes.ts";
 import type { Group } from "../group/group.ts";
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard, GroupStart } from "../shared/group_types.ts";
@@ -19,17 +18,27 @@ export function followedName(name: string): string | null {
     : null;
 }
 
+/** Requeues those of a group's jobs that are finished; see `JobActions.requeueFinalRuns`. */
+type RequeueFinished = (final: Group, offsets: readonly number[]) => Promise<void>;
+
 /** All methods may throw a `StorageError`. */
 export class FinalRuns {
   readonly #on: GroupShard;
   readonly #jobs: ShardJobs;
   readonly #groupOf: (name: string) => Group;
+  readonly #requeueFinished: RequeueFinished;
   /** By the name of a followed group: serializes what moves, creates or deletes the two groups. */
   readonly #locks = new KeyLocks();
   /** The retried jobs whose final runs could not be reopened, because a write has failed. */
   #unopened: (readonly [name: string, offsets: readonly number[]])[] = [];
 
-  constructor(on: GroupShard, jobs: ShardJobs, groupOf: (name: string) => Group) {
+  constructor(
+    on: GroupShard,
+    jobs: ShardJobs,
+    groupOf: (name: string) => Group,
+    requeueFinished: RequeueFinished,
+  ) {
+    this.#requeueFinished = requeueFinished;
     this.#on = on;
     this.#jobs = jobs;
     this.#groupOf = groupOf;
@@ -87,11 +96,11 @@ export class FinalRuns {
     for (const name of [...journal.jobs.finals.keys()]) {
       if (this.#locks.has(name)) continue;
       if (!journal.isFollowed(name)) await this.#locks.run([name], () => this.#begin(name));
-      else if (isOpening) await this.#reopen(name, this.#retried(name));
+      else if (isOpening) await this.reopen(name, this.#retried(name));
     }
     const unopened = this.#unopened;
     this.#unopened = [];
-    await allEnded(unopened.map(([name, offsets]) => this.#reopen(name, offsets)));
+    await allEnded(unopened.map(([name, offsets]) => this.reopen(name, offsets)));
   }
 
   /** Moves a group together with its final runs; see `Group.seek`. @throws {GroupRefused} */
@@ -133,29 +142,20 @@ export class FinalRuns {
     throw new GroupRefused("overloaded", "retry", message, "final_run_pending");
   }
 
-  /**
-   * Requeues dead jobs, none of which `isPending`, so that each gets a new final run at its next
-   * ending. The caller must hold their locks, and the group's progress must be committed.
-   */
-  async requeue(group: Group, offsets: readonly number[]): Promise<void> {
-    const final = this.#finalOf(group.name);
-    if (final !== undefined) {
-      await final.committed();
-      await this.#jobs.steps.clear(final.stepOwner, offsets);
-    }
-    // Earlier, the last ending would get a second run. Later, a crash could lose that of the next.
-    await requeue(this.#on, group, offsets, (offset) => this.#reopen(group.name, [offset]));
+  /** Deletes the steps of the final runs of jobs that are about to be retried. */
+  async clearSteps(name: string, offsets: readonly number[]): Promise<void> {
+    const final = this.#finalOf(name);
+    if (final === undefined) return;
+    await final.committed();
+    await this.#jobs.steps.clear(final.stepOwner, offsets);
   }
 
   /** Makes the final runs of retried jobs unfinished. */
-  async #reopen(name: string, offsets: readonly number[]): Promise<void> {
+  async reopen(name: string, offsets: readonly number[]): Promise<void> {
     const final = this.#finalOf(name);
     if (final === undefined) return;
-    const { tracker } = final.forActions.progress();
-    const over = offsets.filter((offset) => tracker.stateOf(offset) === "finished");
-    if (over.length === 0) return;
-    await requeue(this.#on, final, over).catch((error) => {
-      this.#unopened.push([name, over]);
+    await this.#requeueFinished(final, offsets).catch((error) => {
+      this.#unopened.push([name, offsets]);
       throw error;
     });
   }
@@ -167,7 +167,7 @@ export class FinalRuns {
     // The final group's epoch must be later than a stored one of this group.
     await group.storedStepOwner();
     await this.#finalOf(name)!.beginAfter(journal.cursor(name) ?? 0, journal.endedRuns(name));
-    await this.#reopen(name, this.#retried(name));
+    await this.reopen(name, this.#retried(name));
     await this.#jobs.protect();
   }
 
