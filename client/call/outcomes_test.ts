@@ -75,6 +75,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "queue.schedules": ({ queue }, o) => queue.schedules(o),
     "queue.events": ({ queue }, o) => queue.events(o),
     "job.info": ({ job }, o) => job.info(o),
+    "job.output": ({ job }, o) => Array.fromAsync(job.output({ ...o, follow: false })),
   },
   repeatable: {
     "stream.publish at least once": ({ stream }, o) =>
@@ -99,6 +100,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "group.seek if new": ({ group }, o) => group.seek("earliest", { ...o, ifNew: true }),
     "queue.add": ({ queue }, o, value) => queue.add(value, o),
     "queue.addMany": ({ queue }, o) => queue.addMany([{ data: 1 }, { data: 2 }], o),
+    "queue.cancelAll": ({ queue }, o) => queue.cancelAll({ ...o, key: "k" }),
     "queue.drain": ({ queue }, o) => queue.drain(o),
     "queue.schedule": ({ queue }, o, value) => queue.schedule("s", { everyMs: 1000 }, value, o),
     "queue.unschedule": ({ queue }, o) => queue.unschedule("s", o),
@@ -143,7 +145,7 @@ const WITHOUT_REQUEST: Record<keyof Handles, string> = {
   group: "pollAs claimed claimOf consume consumeBatch startWorker",
   claim: "header traced text json complete fail ackInBatch release hold",
   queue: "request work workBatch claimed link childJobs job retryDead runSchedule ensureRetention",
-  job: "follow result retry census",
+  job: "follow result retry census findOutput",
 };
 
 async function check(effect: Effect, name: string, run: Run, fault: Fault): Promise<void> {

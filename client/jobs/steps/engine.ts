@@ -13,3 +13,4 @@ export { decodeSteps, encodeStep } from "../step_format.ts";
 export type { HandlerRun } from "./handler_run.ts";
 export { encodeSent } from "./sent_value.ts";
 export { StoredErrors } from "./stored_value.ts";
+export { nextTurn } from "../../runtime/runtime.ts";

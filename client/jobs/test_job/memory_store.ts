@@ -4,7 +4,7 @@
 import type { JobCodec } from "@felix/client";
 import { checkedCodec, decodeSteps, encode, encodeSent } from "@felix/client/internal";
 import { encodeStep, resultOf, WorkerJob } from "@felix/client/internal";
-import { concatenated, FrameReader } from "@felix/client/internal";
+import { concatenated, FrameReader, nextTurn } from "@felix/client/internal";
 import type { QueueLink, SentOutput } from "@felix/client/internal";
 import process from "node:process";
 import { TestJobError, type TestJobOptions } from "./test_job_types.ts";
@@ -123,7 +123,6 @@ export class MemoryStore {
       shard: 0,
       offset: 0n,
       attempts: this.attempts,
-      token: 1n,
       lapsesMs: Infinity,
       payload,
       record: { is_last: isLast, has_output: this.#output.length > 0, ending: this.#ending },
@@ -176,8 +175,11 @@ export class MemoryStore {
       currentShardCount: () => 1,
       results: { wait() {} },
     };
-    const ask = (_: number, type: string, body: object) =>
-      Promise.resolve(this.#answer({ type, ...body }));
+    // A broker answers in a later turn, which decides races between calls.
+    const ask = (_: number, type: string, body: object) => {
+      const answer = this.#answer({ type, ...body });
+      return new Promise((resolve) => nextTurn(() => resolve(answer)));
+    };
     const codec = this.#codec;
     return {
       jobs,
