@@ -15,7 +15,7 @@ const KEPT = ["KEPT_COUNTER", "KEPT_JOB", "KEPT_RECORD", "KEPT_VALUE"];
 
 /** The marks in the files below a folder, which may be changing. */
 async function marksIn(folder: string): Promise<string[]> {
-  const args = ["-rhoaE", "(GONE|KEPT)_(COUNTER|JOB|RECORD|VALUE|KEY|RESULT)", folder];
+  const args = ["-rhoaE", "(GONE|KEPT)_(COUNTER|JOB|RECORD|VALUE|KEY|RESULT|OUTPUT|BILL)", folder];
   const { stdout } = await new Deno.Command("grep", { args, stderr: "null" }).output();
   return [...new Set(new TextDecoder().decode(stdout).split("\n").filter(Boolean))].sort();
 }
@@ -45,11 +45,12 @@ async function store(client: FelixClient): Promise<() => Promise<void>> {
   await mail.add("GONE_JOB");
   await mail.add("GONE_JOB", { delayMs: 100 });
   return async () => {
-    await using _worker = mail.work(() => "GONE_RESULT");
-    await poll(async () => {
-      const { waiting, active, delayed } = await mail.counts();
-      return waiting + active + delayed === 1;
-    }, { deadlineMs: DEADLINE_MS });
+    let bills = 0;
+    await using _worker = mail.work((job) => {
+      job.output.write("GONE_OUTPUT");
+      return "GONE_RESULT";
+    }, { onEnd: (job) => job.step("bill", () => "GONE_BILL").then(() => bills++) });
+    await poll(() => bills >= 2, { deadlineMs: DEADLINE_MS });
     const { records, next } = await orders.read();
     await orders.trim(records[1]!.offset, { expectedOffset: next });
     await sessions.delete("GONE_KEY");

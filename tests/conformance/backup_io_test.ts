@@ -86,6 +86,35 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   }
 });
 
+Deno.test("a restore has the output of jobs, and the final runs that were still due", async () => {
+  await using folder = await temporaryFolder();
+  const [old, next] = [await start(), await start()];
+  await using _old = old.broker;
+  await using _next = next.broker;
+  const ends: string[] = [];
+  const work = (client: FelixClient) =>
+    client.queue<string>("mail").work((job) => job.output.pipe([job.data, "!"]), {
+      onEnd: (job, { state }) => ends.push(`${job.data} ${state}`),
+    });
+  await using before = await connectTo(old.broker);
+  const mail = before.queue<string>("mail");
+  const worker = work(before);
+  const billed = await mail.add("billed", { key: "ada" });
+  await poll(() => ends.length === 1);
+  await worker.stop();
+  await (await mail.add("due", { key: "ada" })).cancel();
+  await done(old.felix, `backup create ${folder.path}`);
+  await done(next.felix, `backup restore ${folder.path}`);
+
+  await using after = await connectTo(next.broker);
+  const items = await Array.fromAsync(after.queue("mail").job(billed.id).output());
+  assertEquals(items.map((item) => "data" in item ? item.data : item.type), ["billed", "!", "end"]);
+  await using _ = work(after);
+  await after.queue("mail").add("new", { key: "ada" });
+  await poll(() => ends.includes("new completed") && ends.includes("due cancelled"));
+  assertEquals(ends.sort(), ["billed completed", "due cancelled", "new completed"]);
+});
+
 Deno.test("a damaged backup fails verification and is not restored", async () => {
   await using folder = await temporaryFolder();
   const { broker, felix } = await start();
