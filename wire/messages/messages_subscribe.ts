@@ -220,6 +220,8 @@ export interface StreamRecordsMessage extends WithRequestId {
   readonly is_end?: boolean;
   /** This implementation only, with `newest`: the offset from which the page was read back. */
   readonly end?: bigint;
+  /** This implementation only, with `newest`: the stream's shard count. */
+  readonly shards?: number;
 }
 
 /** Asks for the first offset at or after a time. */

@@ -121,6 +121,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("found", BOOL),
     optional("steps", list(BYTES)),
     optional("run", JOB_RECEIPT),
+    optional("is_newest", BOOL),
   ),
   message(
     "deno.job_get",
@@ -205,6 +206,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
   message(
     "deno.queue_info",
     required("request_id", U64),
+    optional("shards", U32),
     required("settings", GROUP_LIMITS),
     required("delayed", U64),
     required("waiting", U64),

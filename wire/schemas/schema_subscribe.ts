@@ -132,6 +132,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     optional("log_id", TEXT),
     optional("is_end", BOOL),
     optional("end", U64),
+    optional("shards", U32),
   ),
   message(
     "offset_for_time",

@@ -36,6 +36,8 @@ export interface PendingOnKey<Result> {
 
 interface Place {
   readonly bytes: number;
+  /** Counts only for the connection, so that reads on one stream run at the same time. */
+  readonly reservedBytes?: number;
   /** The qualified key of a cache request on a stream that is answered by key; otherwise `null`. */
   readonly key: string | null;
   readonly isWrite: boolean;
@@ -45,8 +47,8 @@ interface Place {
   mayPass: boolean;
 }
 
-function unkeyed(bytes: number, answer: Place["answer"]): Place {
-  return { bytes, key: null, isWrite: false, answer, mayPass: false };
+function unkeyed(bytes: number, answer: Place["answer"], reservedBytes = 0): Place {
+  return { bytes, reservedBytes, key: null, isWrite: false, answer, mayPass: false };
 }
 
 /** The client takes a response without a request id for the one to its oldest request. */
@@ -165,8 +167,9 @@ export class OrderedAnswers {
     work: Promise<Result>,
     answer: (result: Result) => void,
     refuse: (error: unknown) => void,
+    reservedBytes = 0,
   ): void {
-    const place = unkeyed(bytes, null);
+    const place = unkeyed(bytes, null, reservedBytes);
     this.#take(place);
     const ready = (given: () => void): void => {
       place.answer = given;
@@ -182,7 +185,7 @@ export class OrderedAnswers {
   #take(place: Place): void {
     this.#places.push(place);
     this.#owedBytes += place.bytes;
-    this.#budget.change(place.bytes);
+    this.#budget.change(place.bytes + (place.reservedBytes ?? 0));
     if (place.key === null) return;
     const onKey = this.#byKey.get(place.key);
     if (onKey === undefined) this.#byKey.set(place.key, [place]);
@@ -221,7 +224,7 @@ export class OrderedAnswers {
     if (at === 0) this.#places.shift();
     else this.#places.splice(at, 1);
     this.#owedBytes -= bytes;
-    this.#budget.change(-bytes);
+    this.#budget.change(-bytes - (place.reservedBytes ?? 0));
     if (key === null) return undefined;
     const onKey = this.#byKey.get(key);
     invariant(onKey?.[0] === place, "B19: the responses on a key keep their order");

@@ -145,7 +145,7 @@ async function read(
     ...pageMessage(result, request_id),
     ...identity && { log_id: identity.id },
     ...(subjects || newest) && { is_end: result.isEnd },
-    ...newest && { end: BigInt(until) },
+    ...newest && { end: BigInt(until), shards: shard.stream.definition.shards },
   };
 }
 
