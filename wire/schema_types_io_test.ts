@@ -17,6 +17,7 @@ const FILES = [
   "messages_job.ts",
   "messages_job_dependencies.ts",
   "messages_job_finished.ts",
+  "messages_job_output.ts",
   "messages_job_steps.ts",
   "messages_job_wait.ts",
   "messages_backup.ts",
@@ -118,7 +119,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     objects++;
     assertMembers(name, shape.members.map(memberText));
   }
-  assertEquals(objects, 47);
+  assertEquals(objects, 49);
 });
 
 Deno.test("every message is in the Message union, and every interface has a schema", () => {

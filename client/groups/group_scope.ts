@@ -21,6 +21,8 @@ export interface GroupScope {
   readonly creation?: Creation | undefined;
   /** Set if the group's polls rely on final runs: turns those on for all shards. */
   readonly enableOnEnd?: ((options: CallOptions) => Promise<unknown>) | undefined;
+  /** Set once a handler has loaded its job's steps, so that polls ask for those. */
+  hasSteps?: true;
 }
 
 export function groupFields({ tenant, group, route }: GroupScope, shard: number): GroupFields {

@@ -22,7 +22,8 @@ const [orders, labels] = ["orders", "labels"].map((name) =>
 tracer.startActiveSpan("startup", (span) => {
   labels.work(() => "label");
   orders.work(async (job) => {
-    await job.step("card", () => Promise.reject(new RangeError("declined"))).catch(() => {});
+    const decline = () => Promise.reject(new RangeError("declined"));
+    await job.step("card", decline, { attempts: 1 }).catch(() => {});
     await job.step("wallet", () => tracer.startActiveSpan("query", (span) => span.end()));
     await job.step("print", () => job.children("labels", labels, [1]));
   });

@@ -189,7 +189,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "queue.claim": [7, 2, after(job, (_, { queue }) => queue.claim())],
   "queue.events": [2, 2, async ({ queue }) => (await queue.events()).close()],
   "queue.jobs": [2, 2, ({ queue }) => Array.fromAsync(queue.jobs("waiting"))],
-  "queue.counts": [2, 2, ({ queue }) => queue.counts()],
+  "queue.counts": [2, 1, ({ queue }) => queue.counts()],
   "queue.drain": [2, 2, ({ queue }) => queue.drain()],
   "queue.retryDead": [2, 2, ({ queue }) => queue.retryDead()],
   "queue.schedule": [2, 2, (far) => scheduled(far, far)],
@@ -197,16 +197,16 @@ const ROWS: Readonly<Record<string, Row>> = {
   "queue.unschedule": [2, 2, after(scheduled, (_, { queue }) => queue.unschedule("s"))],
   "queue.schedules": [2, 2, ({ queue }) => queue.schedules()],
   "queue.configure": [2, 2, ({ queue }) => queue.configure({ attempts: 3 })],
-  "queue.settings": [2, 2, ({ queue }) => queue.settings()],
+  "queue.settings": [2, 1, ({ queue }) => queue.settings()],
   "queue.pause": [2, 2, ({ queue }) => queue.pause()],
   "queue.resume": [2, 2, ({ queue }) => queue.resume()],
-  "job.info": [2, 2, after(job, (it) => it.info())],
-  "job.cancel": [3, 3, after(job, (it) => it.cancel())],
-  "job.promote": [3, 3, after(job, (it) => it.promote())],
-  "job.send": [2, 2, after(job, (it) => it.send("a", 1))],
+  "job.info": [2, 1, after(job, (it) => it.info())],
+  "job.cancel": [3, 2, after(job, (it) => it.cancel())],
+  "job.promote": [3, 2, after(job, (it) => it.promote())],
+  "job.send": [2, 1, after(job, (it) => it.send("a", 1))],
   "job.retry": [
     3,
-    3,
+    2,
     after(
       async (_, { queue }) => (await queue.drain(), dead(queue)),
       (id, { queue }) => queue.job(id).retry(),
@@ -218,7 +218,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "jobClaim.fail": [3, 2, after(jobClaim, (it) => it.fail("no"))],
   "a job with one child, from add to result": [
     14,
-    12,
+    11,
     after(
       once(({ client, queue }) => {
         // A job that becomes ready between two long polls takes up to one round trip more.

@@ -1,15 +1,9 @@
 // Final runs and the output of jobs (spec/jobs.md §13, §14), members in the order they are written.
 
-import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
-import { type MessageSchema, object, word } from "./json_schema.ts";
+import { BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
+import type { MessageSchema } from "./json_schema.ts";
+import { OUTPUT_PART } from "../messages/value_shapes.ts";
 import { GROUP } from "./schema_job_steps.ts";
-
-const OUTPUT_PART = object(
-  required("index", U32),
-  required("data", BYTES),
-  optional("reset", BOOL),
-  optional("state", word("completed", "dead", "cancelled", "expired", "unknown")),
-);
 
 export const JOB_OUTPUT_MESSAGES: readonly MessageSchema[] = [
   message("deno.queue_on_end", ...GROUP),

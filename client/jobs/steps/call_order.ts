@@ -62,6 +62,7 @@ export class CallOrder {
   /** Whether the handler may still be responding to the last call that settled. */
   #isInTurn = false;
   #isHandlerOver = false;
+  #isPaused = false;
   /** The requests of `aside` from the last turn, such as `job.log`. They settle before calls. */
   #asides: { pending: number; readonly resumes: (() => void)[] } | undefined;
   #firstWaitMs: number | undefined;
@@ -84,6 +85,11 @@ export class CallOrder {
 
   get hasCalls(): boolean {
     return this.#calls.size > 0;
+  }
+
+  /** Whether every call is one of the handler itself, and waits. */
+  get isOnlyWaiting(): boolean {
+    return this.#calls.values().every(({ outer, state }) => !outer && state.is === "waiting");
   }
 
   /** Whether the turn in which the last call settled is still running. */
@@ -176,6 +182,13 @@ export class CallOrder {
     this.#advance();
   }
 
+  /** Checks no wait until `proceed`, because the job is parked. */
+  pause(): void {
+    this.#isPaused = true;
+    this.#firstWaitMs = undefined;
+    this.#checkAt(Infinity);
+  }
+
   /** Stops checking the waits, because the run has ended. */
   stop(): void {
     this.#calls.clear();
@@ -196,7 +209,7 @@ export class CallOrder {
   }
 
   #advance(): void {
-    if (this.#isInTurn || this.#asides?.pending) return;
+    if (this.#isInTurn || this.#isPaused || this.#asides?.pending) return;
     if (this.#asides !== undefined) {
       this.#beginTurn();
       for (const resume of this.#asides.resumes) resume();
@@ -242,7 +255,7 @@ export class CallOrder {
     }
     const isIdle = busy.size === 0 && waits.every(({ untilMs }) => untilMs > this.#nowMs());
     if (isIdle) checkMs = Math.min(checkMs, this.#onIdle(waits));
-    this.#checkAt(this.#calls.size > 0 ? checkMs : Infinity);
+    this.#checkAt(this.#calls.size > 0 && !this.#isPaused ? checkMs : Infinity);
   }
 
   /** Whether the function that made `call` has ended. */
@@ -269,8 +282,15 @@ export class CallOrder {
       : { atMs, isDue, cancel: start(() => this.check(), delayMs) };
   }
 
+  /** Ends a `pause`. */
+  proceed(): void {
+    this.#isPaused = false;
+    this.check();
+  }
+
   /** Checks all waits at once, so that those that have ended settle in the order of their ends. */
   check(): void {
+    if (this.#isPaused) return;
     this.#checkAt(Infinity);
     for (const call of this.#calls) {
       const { state } = call;

@@ -80,7 +80,12 @@ export async function runChildren<Input, Result>(
   refuse(isValid ? null : "children needs a name, a queue and an array", "job.children");
   // A job without stored steps will have to plan its children, so look ahead during the load.
   const isNew = !store.isLoaded && !job.claim.hasSteps && items.length > 0;
-  const parent = { link: own, job };
+  const parent = {
+    link: own,
+    get job() {
+      return run.job;
+    },
+  };
   const ahead = isNew
     ? queue.link().then((link) => children.lookUp(link, parent)).catch(() => undefined)
     : undefined;

@@ -39,6 +39,10 @@ export class StepFailures {
     this.#store = store;
   }
 
+  get isEmpty(): boolean {
+    return this.#all.size === 0;
+  }
+
   add(failure: Failure): Failure {
     this.#all.add(failure);
     return failure;

@@ -66,7 +66,8 @@ export class TimerWrites {
     const values = earlyValuesIn(timer.body.block);
     const own = values.filter((each) => each.group === group);
     if (own.some(({ entry }) => headOf(entry).name === name)) return "duplicate";
-    checkValue(values.map(({ entry }) => entry), value);
+    const bytes = values.reduce((sum, { entry }) => sum + entry.length, 0);
+    checkValue({ count: values.length, bytes }, value);
     const entry = receivedEntry(name, value, Math.floor(this.#on.environment.wallMs()));
     const changed = withValues(timer, [...values, { group, entry }]);
     this.#on.log.checkSpace(changed.body.block.length + timer.body.payload.length);

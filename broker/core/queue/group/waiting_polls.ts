@@ -1,5 +1,5 @@
-// The long polls of one group. A waiting poll uses no CPU. When there is work, only the oldest poll
-// is woken. It wakes the next one if work remains.
+// The long polls of one group. A waiting poll uses no CPU. When there is work, only one poll is
+// woken: that of the preferred worker, or else the oldest. It wakes the next one if work remains.
 
 import type { GroupEnvironment } from "../shared/group_environment.ts";
 
@@ -10,6 +10,8 @@ const MAX_TIMER_MS = 86_400_000;
 export interface Awaited {
   /** Whether a poll might find a record to deliver now. */
   hasWork(): boolean;
+  /** The worker whose poll should be woken first, if it has one. */
+  preferredWorker(): number | undefined;
   /** No claim or back-off lapses before this time. */
   nextLapseMs(): number;
   /**
@@ -26,6 +28,8 @@ export class WaitingPolls {
   readonly #environment: GroupEnvironment;
   readonly #awaited: Awaited;
   readonly #wakes = new Set<(isWork: boolean) => void>();
+  /** The latest of `#wakes` of each worker. It may have been woken since. */
+  readonly #byWorker = new Map<number | undefined, (isWork: boolean) => void>();
   /** The polls that their own rate holds back, which work must not wake. */
   readonly #throttled = new Set<(isWork: boolean) => void>();
   #lapse: { readonly atMs: number; readonly cancel: () => void } | null = null;
@@ -46,7 +50,12 @@ export class WaitingPolls {
    * Waits for work, or else for `throttledMs` if that is not 0. Resolves to `false` if the wait
    * timed out or `stopWaiting` fired.
    */
-  async wait(waitMs: number, stopWaiting: AbortSignal, throttledMs = 0): Promise<boolean> {
+  async wait(
+    waitMs: number,
+    stopWaiting: AbortSignal,
+    throttledMs = 0,
+    worker?: number,
+  ): Promise<boolean> {
     if (stopWaiting.aborted) return false;
     if (throttledMs === 0 && this.#awaited.hasWork()) return true;
     const { promise, resolve } = Promise.withResolvers<boolean>();
@@ -57,11 +66,13 @@ export class WaitingPolls {
     stopWaiting.addEventListener("abort", stop);
     const polls = throttledMs > 0 ? this.#throttled : this.#wakes;
     polls.add(resolve);
+    if (worker !== undefined) this.#byWorker.set(worker, resolve);
     this.#armLapse();
     const isWork = await promise;
     cancel();
     stopWaiting.removeEventListener("abort", stop);
     polls.delete(resolve);
+    if (this.#byWorker.get(worker) === resolve) this.#byWorker.delete(worker);
     if (this.#wakes.size === 0) {
       this.#disarm();
       this.#armLapse();
@@ -79,10 +90,11 @@ export class WaitingPolls {
     if (this.#transitions++ === 0) void Promise.resolve().then(this.#wakeForTransitions);
   }
 
-  /** Call after an append, a poll or a new setting; wakes the oldest poll if there is work. */
+  /** Call after an append, a poll or a new setting; wakes one poll if there is work. */
   changed(): void {
     if (this.#wakes.size > 0 && this.#awaited.hasWork()) {
-      const first = this.#wakes.values().next().value!;
+      const own = this.#wakes.size > 1 && this.#byWorker.get(this.#awaited.preferredWorker());
+      const first = own && this.#wakes.has(own) ? own : this.#wakes.values().next().value!;
       this.#wakes.delete(first);
       first(true);
     }
