@@ -125,6 +125,26 @@ testsOnOneBroker("parked jobs", { durable: true }, {
     assertEquals(await cancelled.send("a", 1), "late");
     await answer(job, "b");
     assertEquals([await job.result(), worker.starts], [["new", "b"], 3]);
+    assertEquals((await job.info())!.errors, undefined);
+  }),
+
+  "a log line of another worker's run stays": onQueue(async (queue) => {
+    const version = (name: string): Handler => async (job) => {
+      await lengthen(job);
+      await job.waitFor("a");
+      await job.step("log", async () => {
+        await job.log(name);
+        if (name === "new") await job.retryAfter(1e9);
+      });
+    };
+    await using worker = counting(queue, version("old"));
+    const job = await queue.add(0);
+    await reaches(job, "parked");
+    const pause = () => job.send("a", 1).then(() => reaches(job, "retrying"));
+    await worker.whileBusy(() => elsewhere(queue, version("new"), pause));
+    await job.promote();
+    await job.result();
+    assertEquals((await job.info())!.logs!.map(({ text }) => text), ["new", "old"]);
   }),
 
   "a rerun in between runs its step again": onQueue(async (queue) => {
