@@ -58,7 +58,8 @@ export class Activity {
       const rate = (from: number, to: number) =>
         Math.max(0, to - from) * 1000 / (last.atMs - before.atMs);
       finished ??= 0;
-      for (const { group, finished: now } of last.groups) {
+      for (const { group, finished: now, follows } of last.groups) {
+        if (follows !== undefined) continue;
         finished += rate(groupIn(before, group)?.finished ?? now, now);
       }
     }

@@ -38,6 +38,8 @@ export function findingsOf(evidence: Evidence): Finding[] {
     `${plural(some.length, "shard")} of ${
       listed(some.map((each) => `${each.namespace}/${each.name}`))
     }`;
+  const unfinished = (lag: number, follows: string | undefined) =>
+    plural(lag, follows ? "unfinished final run" : "unfinished record");
   const findings: (Finding | false)[] = [
     ...(reported ?? []).map(({ code, severity, problem, advice, command }): Finding => ({
       kind: capitalized(code.replace(/^ca_/, "CA_").replaceAll("_", " ")),
@@ -97,20 +99,28 @@ export function findingsOf(evidence: Evidence): Finding[] {
       }
     ),
     ...groups.filter(({ deadLetters }) => deadLetters > 0).map((
-      { stream, group, deadLetters },
+      { stream, group, deadLetters, follows },
     ): Finding => ({
       kind: "Dead letters",
       tone: "warn",
-      text: `${plural(deadLetters, "dead job")} in ${stream} / ${group}`,
+      text: `${
+        plural(deadLetters, follows ? "dead final run" : "dead job")
+      } in ${stream} / ${group}`,
       href: href(namespace, "queues", stream, group, "dead"),
-      remedy: "Read the errors and fix the cause, then retry or discard the jobs.",
+      remedy: follows
+        ? "Their jobs have ended, but onEnd has failed. Fix the cause, then retry the runs."
+        : "Read the errors and fix the cause, then retry or discard the jobs.",
     })),
-    ...groups.filter(({ isLagGrowing }) => isLagGrowing).map(({ stream, group, lag }): Finding => ({
+    ...groups.filter(({ isLagGrowing }) => isLagGrowing).map((
+      { stream, group, lag, follows },
+    ): Finding => ({
       kind: "Growing lag",
       tone: "warn",
-      text: `${plural(lag, "unfinished record")} in ${stream} / ${group}`,
+      text: `${unfinished(lag, follows)} in ${stream} / ${group}`,
       href: href(namespace, "queues", stream, group),
-      remedy: "Add workers, or check that they run and that the queue is not paused.",
+      remedy: follows
+        ? "Add workers that have onEnd. If none needs it any more, delete this group."
+        : "Add workers, or check that they run and that the queue is not paused.",
     })),
   ];
   return findings.filter((finding) => finding !== false)

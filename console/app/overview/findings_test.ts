@@ -104,3 +104,19 @@ Deno.test("a stopped broker is listed first, and advice that loses data last", (
     "Few machines",
   ]);
 });
+
+Deno.test("final runs are not counted as finished records, and their findings name them", () => {
+  const activity = new Activity();
+  for (const at of [1, 2, 3, 4]) {
+    const names = { stream: "orders", group: "workers.end", follows: "workers" };
+    const group = { ...names, inFlight: 0, deadLetters: 2, lag: at, finished: 100 * at };
+    activity.record("orders", { atMs: at * 2000, groups: [group] });
+  }
+  assertEquals(activity.totals(), { finishedPerSecond: 0, backlog: 4 });
+  const cluster = { namespace: "shop", nodes: [], shards: [], states: [], nowMs: 0 };
+  const findings = findingsOf({ ...cluster, groups: activity.groups(), failures: new Map() });
+  assertEquals(findings.map(({ text, remedy }) => [text, remedy.includes("onEnd")]), [
+    ["2 dead final runs in orders / workers.end", true],
+    ["4 unfinished final runs in orders / workers.end", true],
+  ]);
+});

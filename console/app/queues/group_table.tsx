@@ -17,9 +17,15 @@ export function GroupTable(
   { rows, empty }: { rows: readonly RatedGroup[]; empty: ComponentChildren },
 ): JSX.Element {
   const { link } = useScope();
-  const name = ({ stream, group, isPaused }: RatedGroup) => (
+  const name = ({ stream, group, follows, isPaused }: RatedGroup) => (
     <>
       <a href={link("queues", stream, group)}>{stream} / {group}</a>
+      {follows && (
+        <>
+          {" "}
+          <Badge>Final runs</Badge>
+        </>
+      )}
       {isPaused && (
         <>
           {" "}

@@ -3,12 +3,17 @@
 import type { JobCounts, NamespaceView } from "@felix/client";
 import { ifOffered } from "../ui/diagnosis.ts";
 
+/** The final runs of the group `G` are the jobs of the group `G.end`. */
+const FINAL_SUFFIX = ".end";
+
 export interface GroupSummary {
   readonly stream: string;
   readonly group: string;
+  /** Of a group of final runs: the group of their jobs. */
+  readonly follows?: string | undefined;
   /** Number of unfinished records. */
   readonly lag: number;
-  /** Number of finished records. */
+  /** Number of finished records. A group of final runs also counts the jobs that have not ended. */
   readonly finished: number;
   readonly inFlight: number;
   readonly deadLetters: number;
@@ -28,9 +33,11 @@ export async function groupsOf(view: NamespaceView, stream: string): Promise<Gro
   return [...groups].map(([group, shards]) => {
     const sum = (of: (shard: typeof shards[number]) => number | bigint) =>
       shards.reduce((total, shard) => total + Number(of(shard)), 0);
+    const followed = group.slice(0, -FINAL_SUFFIX.length);
     return {
       stream,
       group,
+      follows: group.endsWith(FINAL_SUFFIX) && groups.has(followed) ? followed : undefined,
       lag: sum(({ lag }) => lag),
       finished: sum(({ tail, lag }) => tail - lag),
       inFlight: sum(({ inFlight }) => inFlight),
@@ -53,6 +60,27 @@ export async function countedGroupsOf(
     ]);
     return { ...each, counts, isPaused: settings?.paused ?? false };
   }));
+}
+
+/** The group that has the final runs of the jobs of `group`, if any. */
+export async function finalGroupOf(
+  view: NamespaceView,
+  stream: string,
+  group: string,
+): Promise<string | undefined> {
+  const groups = await ifOffered(groupsOf(view, stream));
+  return groups?.find(({ follows }) => follows === group)?.group;
+}
+
+/** If `group` has final runs as its jobs: the group whose jobs they end. */
+export async function followedGroupOf(
+  view: NamespaceView,
+  stream: string,
+  group: string,
+): Promise<string | undefined> {
+  if (!group.endsWith(FINAL_SUFFIX)) return undefined;
+  const groups = await ifOffered(groupsOf(view, stream));
+  return groups?.find((each) => each.group === group)?.follows;
 }
 
 /** Whether every shard of a stream has answered, and none has the group. */

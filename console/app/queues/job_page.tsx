@@ -1,30 +1,53 @@
-// One job: what it waits for, its data, timeline and children. It refreshes until the job ends.
+// One job: what it waits for, its data, output, timeline, children and final run. It refreshes
+// until the job ends.
 
 import type { JSX } from "preact";
-import { useScope } from "../scope.ts";
+import { type Scope, useScope } from "../scope.ts";
+import { ifOffered } from "../ui/diagnosis.ts";
 import { count, duration, percentOf, time } from "../ui/format.ts";
 import { Badge, Card, Details, Heading } from "../ui/layout.tsx";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
+import { FinalRun } from "./final_run.tsx";
+import { followedGroupOf } from "./groups.ts";
 import { JobActions, SendValue } from "./job_actions.tsx";
 import { Children } from "./job_children.tsx";
+import { Output } from "./job_output.tsx";
 import { Timeline, Waits } from "./job_timeline.tsx";
-import { isFinal, type Job, nameOf, type Queue, queueIn, refOf, TONES } from "./queue.ts";
+import { hasEnded, isFinal, type Job, nameOf, type Queue, queueIn, refOf, TONES } from "./queue.ts";
 import { firstStartOf, lastRunMs, waitsOf } from "./timeline.ts";
+
+/** A job; in a group of final runs, its run and the queue that has the job itself. */
+interface Found {
+  readonly job: Job | null;
+  readonly followed?: Queue;
+}
+
+async function findJob(scope: Scope, queue: Queue, id: string): Promise<Found> {
+  const read = async () => await (await queue.handle()).job(id).info({ steps: true });
+  const follows = await followedGroupOf(await scope.data(), queue.name, queue.group);
+  if (follows === undefined) return { job: await read() };
+  const followed = queueIn(scope, queue.name, follows);
+  // Brokers report the final run of a job that has not ended as waiting or delayed.
+  const own = await ifOffered((await followed.handle()).job(id).info());
+  const isEarly = own !== null && !hasEnded(own.state);
+  return { job: isEarly ? null : await read(), followed };
+}
 
 /** The page of one job. `id` is the job's id or `ref`. */
 export function JobPage(
   { name, group, id }: { name: string; group: string; id: string },
 ): JSX.Element {
-  const queue = queueIn(useScope(), name, group);
+  const scope = useScope();
+  const queue = queueIn(scope, name, group);
   const query = useQuery(
-    async () => (await queue.handle()).job(id).info({ steps: true }),
+    () => findJob(scope, queue, id),
     [],
     3000,
-    (job) => isFinal(job?.state),
+    ({ job }) => isFinal(job?.state),
   );
-  const found = query.data;
+  const { job: found, followed } = query.data ?? {};
   const waits = found ? waitsOf(found, Date.now()) : [];
   // A wait for a value has a button of its own.
   const offersSend = found && !isFinal(found.state) &&
@@ -32,7 +55,7 @@ export function JobPage(
   return (
     <>
       <Heading
-        title={`Job ${found ? nameOf(found) : id}`}
+        title={`${followed ? "Final run of" : "Job"} ${found ? nameOf(found) : id}`}
         state={found && <Badge tone={TONES[found.state]}>{found.state}</Badge>}
         parent={{ title: `${name} / ${group}`, href: queue.link(found?.state ?? "") }}
       >
@@ -40,12 +63,14 @@ export function JobPage(
         {found && <JobActions key={refOf(found)} queue={queue} job={found} onDone={query.reload} />}
       </Heading>
       <Loaded query={query}>
-        {(job) =>
+        {({ job }) =>
           job === null
             ? (
               <Empty
-                title="No such job"
-                advice="Check the ID. A finished job is only known until its result expires."
+                title={followed ? "No such final run" : "No such job"}
+                advice={followed
+                  ? "Check the ID. A final run starts when its job has ended."
+                  : "Check the ID. A finished job is only known until its result expires."}
               />
             )
             : (
@@ -55,8 +80,12 @@ export function JobPage(
                 )}
                 <div class="columns">
                   <Contents job={job} />
-                  <Summary queue={queue} job={job} />
+                  <div class="stack">
+                    <Summary queue={queue} job={job} followed={followed} />
+                    {!followed && <FinalRun queue={queue} job={job} />}
+                  </div>
                 </div>
+                {!followed && <Output key={refOf(job)} queue={queue} job={job} />}
                 <Timeline queue={queue} job={job} waits={waits} onDone={query.reload} />
                 {job.calls?.map((call) =>
                   call.kind === "children" && call.count > 0 &&
@@ -69,7 +98,9 @@ export function JobPage(
   );
 }
 
-function Summary({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
+function Summary(
+  { queue, job, followed }: { queue: Queue; job: Job; followed: Queue | undefined },
+): JSX.Element {
   const scope = useScope();
   const { parent, waitsFor, progress, addedAt, dueAt, finishedAt } = job;
   const firstStart = firstStartOf(job);
@@ -80,6 +111,9 @@ function Summary({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
         of={{
           Progress: progress === undefined ? undefined : <Progress value={progress} />,
           Error: job.error ?? job.resultError,
+          Job: followed && (
+            <a href={followed.link("job", refOf(job))}>{nameOf(job)} in {followed.group}</a>
+          ),
           Name: job.name,
           Key: job.key,
           Parent: parent && (

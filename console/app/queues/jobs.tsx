@@ -40,7 +40,7 @@ function matches(job: Job, filter: string): boolean {
 /** Reads a page of the jobs that match `filter`, or as much of it as it finds until `stop`. */
 async function readJobs(
   queue: Queue,
-  { state, page, filter }: { state: JobState; page: number; filter: string },
+  { state, page, filter, key }: { state: JobState; page: number; filter: string; key: string },
   stop: AbortSignal,
   onProgress: (scanned: number) => void,
 ): Promise<Found> {
@@ -48,7 +48,7 @@ async function readJobs(
   let scanned = 0;
   let matched = 0;
   const newestFirst = state === "completed" || state === "cancelled";
-  const options = { newestFirst, previewBytes: PREVIEW_BYTES };
+  const options = { newestFirst, previewBytes: PREVIEW_BYTES, ...key !== "" && { key } };
   for await (const job of (await queue.handle()).jobs(state, options)) {
     if (stop.aborted) return { rows, scanned, matched, isStopped: true };
     if (++scanned % PROGRESS_JOBS === 0) onProgress(scanned);
@@ -84,16 +84,18 @@ export function Jobs({ queue, state, added, onChange }: {
   const { parameters } = useScope();
   const page = pageIn(parameters, "page");
   const filter = parameters.get("filter")?.trim() ?? "";
+  const key = parameters.get("key") ?? "";
+  const isFiltered = filter !== "" || key !== "";
   const turnTo = (index: number) => setParameters({ page: pageText(index) });
   const [format, formatControl] = useFormat();
   const [changes, setChanges] = useState(0);
-  const search = useMemo(() => new AbortController(), [page, filter, added, changes]);
+  const search = useMemo(() => new AbortController(), [page, filter, key, added, changes]);
   const [progress, setProgress] = useState({ search, scanned: 0 });
   const jobs = useQuery(
     (signal) =>
       readJobs(
         queue,
-        { state, page, filter },
+        { state, page, filter, key },
         AbortSignal.any([signal, search.signal]),
         (scanned) => setProgress({ search, scanned }),
       ),
@@ -159,9 +161,15 @@ export function Jobs({ queue, state, added, onChange }: {
   );
   const tools = (
     <>
-      {state === "dead" && filter === "" && Boolean(jobs.data?.rows.length) && (
+      {state === "dead" && !isFiltered && Boolean(jobs.data?.rows.length) && (
         <DeadActions queue={queue} onDone={onDone} />
       )}
+      <FilterField
+        label="Filter by key"
+        placeholder="Exact key"
+        value={key}
+        apply={(key) => setParameters({ key, page: "" })}
+      />
       <FilterField
         label="Filter jobs"
         placeholder="Filter, then Enter"
@@ -171,7 +179,7 @@ export function Jobs({ queue, state, added, onChange }: {
       {formatControl}
     </>
   );
-  const empty = filter === ""
+  const empty = !isFiltered
     ? <Empty title={`No ${state} jobs`} advice="This list updates by itself." />
     : <Empty title="Nothing matches" advice="Change the filter, or open a job by its ID." />;
   return (

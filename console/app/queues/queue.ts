@@ -26,6 +26,11 @@ export function isFinal(state: string | undefined): boolean {
   return state === "completed" || state === "cancelled" || state === "expired";
 }
 
+/** Whether a job in this state has ended. A dead job has, until it is retried. */
+export function hasEnded(state: string | undefined): boolean {
+  return isFinal(state) || state === "dead";
+}
+
 /** A queue with the handles, links and permissions that its views need. */
 export interface Queue {
   readonly name: string;

@@ -12,7 +12,7 @@ import { count } from "../ui/format.ts";
 import { Badge, Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { groupsOf, lacksGroup } from "./groups.ts";
+import { followedGroupOf, groupsOf, lacksGroup } from "./groups.ts";
 import { AddJob } from "./job_actions.tsx";
 import { Jobs } from "./jobs.tsx";
 import { OldestUnfinished } from "./oldest_unfinished.tsx";
@@ -34,14 +34,16 @@ const STATES = {
   cancelled: "Cancelled",
 };
 const TABS = { ...STATES, schedules: "Schedules", workers: "Workers", settings: "Settings" };
+/** A group of final runs gets no jobs of its own. */
+const NOT_FINAL_TABS = ["delayed", "schedules"];
 
 function labels(
   counts: JobCounts,
   completed: number | undefined,
-  hasWorkers: boolean,
+  hidden: readonly string[],
 ): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(TABS).filter(([tab]) => hasWorkers || tab !== "workers").map(([tab, label]) => {
+    Object.entries(TABS).filter(([tab]) => !hidden.includes(tab)).map(([tab, label]) => {
       const jobs = { parked: 0, completed, ...counts }[tab as keyof JobCounts];
       return [tab, jobs === undefined ? label : `${label} (${count(jobs)})`];
     }),
@@ -65,7 +67,7 @@ export function QueuePage(
       if (group !== "workers" && await lacksGroup(await scope.data(), name, group)) return null;
       const handle = await queue.handle();
       const [counts, { paused }] = await Promise.all([handle.counts(), handle.settings()]);
-      return { counts, paused };
+      return { counts, paused, follows: await followedGroupOf(await scope.data(), name, group) };
     },
     [],
     REFRESH_MS,
@@ -75,7 +77,14 @@ export function QueuePage(
   const [added, setAdded] = useState(0);
   // It is chosen once, so that the tab does not change while the user reads it.
   const opening = useMemo(() => openingTab(state.data?.counts), [!state.data]);
-  const current = Object.hasOwn(TABS, tab)
+  const follows = state.data?.follows;
+  const followed = follows === undefined ? undefined : queueIn(scope, name, follows);
+  const absent = followed ? NOT_FINAL_TABS : [];
+  const hidden = scope.can(["node.view"]) ? absent : [...absent, "workers"];
+  const key = scope.parameters.get("key");
+  const linkTo = (tab: string): string =>
+    queue.link(tab) + (key && tab in STATES ? `?${new URLSearchParams({ key })}` : "");
+  const current = Object.hasOwn(TABS, tab) && !absent.includes(tab)
     ? tab
     : opening ?? (completed.data ? "completed" : "waiting");
   const isPaused = state.data?.paused;
@@ -102,14 +111,22 @@ export function QueuePage(
             onDone={state.reload}
           />
         )}
-        <AddJob
-          queue={queue}
-          onDone={() => {
-            setAdded(added + 1);
-            state.reload();
-          }}
-        />
+        {!followed && (
+          <AddJob
+            queue={queue}
+            onDone={() => {
+              setAdded(added + 1);
+              state.reload();
+            }}
+          />
+        )}
       </Heading>
+      {followed && (
+        <p class="muted">
+          These are final runs: one call of <code>onEnd</code> for each job of{" "}
+          <a href={followed.link()}>{name} / {followed.group}</a> that has ended.
+        </p>
+      )}
       {state.data && <Ordering queue={queue} />}
       <Loaded query={state}>
         {(found) =>
@@ -125,15 +142,16 @@ export function QueuePage(
               <>
                 <div class="counts">
                   <Tabs
-                    tabs={labels(found.counts, completed.data, scope.can(["node.view"]))}
+                    tabs={labels(found.counts, completed.data, hidden)}
                     current={current}
-                    link={queue.link}
+                    link={linkTo}
                   />
-                  <OldestUnfinished queue={queue} />
+                  {/* The oldest record after a final group's cursor may be a job that still runs. */}
+                  {!followed && <OldestUnfinished queue={queue} />}
                 </div>
                 {current === "schedules" && <Schedules queue={queue} onChange={state.reload} />}
                 {current === "workers" && <Workers name={name} group={group} />}
-                {current === "settings" && <Settings queue={queue} />}
+                {current === "settings" && <Settings queue={queue} followed={followed} />}
                 {current in STATES && (
                   <Jobs
                     key={current}
@@ -146,7 +164,7 @@ export function QueuePage(
               </>
             )}
       </Loaded>
-      {state.data && <Rates queue={queue} />}
+      {state.data && <Rates queue={queue} hasRates={!followed} />}
     </>
   );
 }
@@ -170,7 +188,9 @@ function FindJob({ queue }: { queue: Queue }): JSX.Element {
   );
 }
 
-function Rates({ queue: { name, group } }: { queue: Queue }): JSX.Element {
+function Rates(
+  { queue: { name, group }, hasRates }: { queue: Queue; hasRates: boolean },
+): JSX.Element {
   const { data } = useScope();
   const rates = useMemo(() => new GroupRates(), []);
   const [points, setPoints] = useState<readonly Point<"added" | "finished" | "unfinished">[]>([]);
@@ -187,8 +207,8 @@ function Rates({ queue: { name, group } }: { queue: Queue }): JSX.Element {
   );
   return (
     <div class="charts">
-      <Chart title="Added per second" points={points} figure="added" />
-      <Chart title="Finished per second" points={points} figure="finished" />
+      {hasRates && <Chart title="Added per second" points={points} figure="added" />}
+      {hasRates && <Chart title="Finished per second" points={points} figure="finished" />}
       <Chart title="Unfinished, without delayed" points={points} figure="unfinished" />
     </div>
   );

@@ -2,7 +2,7 @@
 
 import type { GroupSummary } from "./groups.ts";
 
-/** A group with its rates per second; they are `null` at its first sample. */
+/** A group with its rates per second; they are `null` at its first sample, and for final runs. */
 export interface RatedGroup extends GroupSummary {
   readonly addedPerSecond: number | null;
   readonly finishedPerSecond: number | null;
@@ -17,7 +17,7 @@ export class GroupRates {
   of(groups: readonly GroupSummary[], atMs: number): RatedGroup[] {
     const keyOf = ({ stream, group }: GroupSummary) => JSON.stringify([stream, group]);
     const rated = groups.map((now) => {
-      const last = this.#last.get(keyOf(now));
+      const last = now.follows === undefined ? this.#last.get(keyOf(now)) : undefined;
       // Clamp at zero: a count decreases when a group seeks back or a stream is recreated.
       const rate = (total: (group: GroupSummary) => number) =>
         last ? Math.max(0, total(now) - total(last)) * 1000 / (atMs - this.#lastMs) : null;

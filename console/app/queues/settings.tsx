@@ -64,6 +64,8 @@ const SETTINGS: Readonly<
   keep: ["Keep unfinished jobs", ["true", "false"], "Retention spares unfinished and dead jobs."],
 };
 const NAMES = Object.keys(SETTINGS) as Name[];
+/** A group of final runs has no limits per key, and the retention of its jobs' group. */
+const FINAL_NAMES: readonly Name[] = ["concurrency", "rate", "attempts", "backoff", "claims"];
 
 function pair(first: string, second: string, hint: string, show: Format["show"]): Format {
   const parse = (text: string) => {
@@ -78,8 +80,11 @@ function textOf(value: QueueSettings[Name]): string {
   return typeof value === "object" ? Object.values(value ?? {}).join("/") : `${value ?? ""}`;
 }
 
-/** The settings, with a dialog that edits them. */
-export function Settings({ queue }: { queue: Queue }): JSX.Element {
+/** The settings, with a dialog that edits them. `followed`: the queue of a final run's job. */
+export function Settings(
+  { queue, followed }: { queue: Queue; followed: Queue | undefined },
+): JSX.Element {
+  const names = followed ? FINAL_NAMES : NAMES;
   const query = useQuery(
     async (): Promise<QueueSettings> => ({
       keySlots: "started",
@@ -94,14 +99,16 @@ export function Settings({ queue }: { queue: Queue }): JSX.Element {
     const [first, second] = text.split("/").map(Number);
     return Array.isArray(format) ? text : format.show(first!, second!);
   };
-  const edit = query.data && <Edit queue={queue} settings={query.data} onDone={query.reload} />;
+  const edit = query.data && (
+    <Edit queue={queue} names={names} settings={query.data} onDone={query.reload} />
+  );
   return (
     <Card title="Settings" tools={edit}>
       <Loaded query={query}>
         {() => (
           <Table
             label="Settings"
-            rows={NAMES}
+            rows={names}
             rowKey={(name) => name}
             columns={[
               ["Setting", (name) => SETTINGS[name][0]],
@@ -111,14 +118,25 @@ export function Settings({ queue }: { queue: Queue }): JSX.Element {
           />
         )}
       </Loaded>
+      {followed && (
+        <p class="note muted">
+          Final runs have no limits per key. Their retention is in{" "}
+          <a href={followed.link("settings")}>the settings of {followed.group}</a>.
+        </p>
+      )}
     </Card>
   );
 }
 
 function Edit(
-  { queue, settings, onDone }: { queue: Queue; settings: QueueSettings; onDone: () => void },
+  { queue, names, settings, onDone }: {
+    queue: Queue;
+    names: readonly Name[];
+    settings: QueueSettings;
+    onDone: () => void;
+  },
 ): JSX.Element {
-  const fields = Object.fromEntries(NAMES.map((name) => {
+  const fields = Object.fromEntries(names.map((name) => {
     const [label, format] = SETTINGS[name];
     const field = Array.isArray(format) ? { kind: format } : format.field;
     return [name, { label, initial: textOf(settings[name]), ...field }];
