@@ -1,13 +1,17 @@
 // The console of a replicated cluster in real Chromium, through `felix console`, which trusts the
 // cluster's own CA.
 
-import { connect } from "@felix/client";
+import { type ClaimedJob, connect } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
-import { assertEquals } from "@std/assert";
+import { JOB_LIMITS } from "@felix/wire";
+import { assert, assertEquals } from "@std/assert";
 import { testWith } from "../deploy/program.ts";
 import { Machines } from "../support/clusters/machines.ts";
 import { ServerProcess } from "../support/server_process.ts";
 import { ConsoleTab, eventually, launchChromium, printedLink } from "./console_tab.ts";
+
+/** Retry all sends these in five batches. */
+const DEAD_JOBS = 5 * JOB_LIMITS.batch;
 
 testWith("chromium", "the console works on a replicated cluster", async (test) => {
   await using machines = await Machines.create();
@@ -35,6 +39,7 @@ testWith("chromium", "the console works on a replicated cluster", async (test) =
     assertEquals([replicationFactor, consistency, retention.maxAgeSeconds], [3, "quorum", 7200]);
   });
 
+  let killed = 0;
   await test.step("in a failover, a tail continues or marks its gap", async () => {
     const reconnect = { attempts: 1000, deadlineMs: 60_000 };
     await using client = await connect({ credentials, reconnect, requestTimeoutMs: 60_000 });
@@ -44,7 +49,8 @@ testWith("chromium", "the console works on a replicated cluster", async (test) =
     await producer.publish("before");
     await tab.sees("before");
     const shards = await machines.felix("shard list --json");
-    await machines.kill(Number(/"leader":"node-(\d)"/.exec(shards)![1]));
+    killed = Number(/"leader":"node-(\d)"/.exec(shards)![1]);
+    await machines.kill(killed);
     await producer.publish("during");
     await eventually(async () => {
       await producer.publish("after");
@@ -52,5 +58,49 @@ testWith("chromium", "the console works on a replicated cluster", async (test) =
     }, "a record of the new leader");
     await tab.sees(/^(during|Gap)$/, tab.table("Records"));
     await tab.sees(/^Live$/);
+  });
+
+  await test.step("a failover during Retry all loses no job, and repeats none", async () => {
+    await machines.boot([killed]);
+    await machines.status();
+    await admin.streams.create({ name: "mail", replicationFactor: 3, consistency: "quorum" });
+    const reconnect = { attempts: 1000, deadlineMs: 60_000 };
+    await using client = await connect({ credentials, reconnect, requestTimeoutMs: 60_000 });
+    const queue = client.queue<number>("mail");
+    const all = Array.from({ length: DEAD_JOBS }, (_, at) => at);
+    await queue.addMany(all.map((data) => ({ data })));
+    const claimAll = async (settle: (job: ClaimedJob<number>) => Promise<void>) => {
+      while ((await queue.counts()).waiting > 0) {
+        await Promise.all((await queue.claim({ max: 500, visibilityMs: 600_000 })).map(settle));
+      }
+    };
+    await claimAll((job) => job.fail("refused", { retry: false }));
+    const { items } = await admin.placement.replication();
+    const leader = items.find(({ name }) => name === "mail")?.leader;
+    assert(leader, "the queue has a leader");
+
+    // The leader is killed when the page sends its second batch.
+    let batches = 0;
+    const killing = Promise.withResolvers<number>();
+    tab.page.on("websocket", (socket) => {
+      socket.on("framesent", ({ payload }) => {
+        if (!payload.includes("deno.job_retry") || ++batches !== 2) return;
+        killing.resolve(machines.kill(Number(leader.slice("node-".length))));
+      });
+    });
+    await tab.go("queues/mail/workers/dead");
+    await tab.page.reload();
+    await tab.attempt("Retry all", "felix job retry mail --all");
+    await eventually(() => batches >= 2, "the second batch");
+    await killing.promise;
+    await tab.sees(/^Retried /);
+    await tab.sees("No dead jobs");
+    await tab.sees(`Waiting (${DEAD_JOBS.toLocaleString("en")})`);
+    const delivered: number[] = [];
+    await claimAll((job) => {
+      delivered.push(job.data!);
+      return job.complete();
+    });
+    assertEquals(delivered.sort((one, other) => one - other), all);
   });
 });
