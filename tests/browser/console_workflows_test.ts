@@ -71,8 +71,13 @@ async function finalRun({ tab, client }: Setting): Promise<void> {
   await queue.add(1, { id: "early" });
   await (await queue.claim())[0]!.complete();
   await queue.claim({ ended: true, waitMs: 0 });
-  await tab.go("queues/billed/workers/job/early");
-  await tab.sees("None is stored", card(tab, "Final run"));
+  const delayed = await queue.add(1, { id: "never", delayMs: 600_000 });
+  await delayed.cancel();
+  for (const id of ["early", "never"]) {
+    await tab.go(`queues/billed/workers/job/${id}`);
+    await tab.sees(`Job ${id}`);
+    await tab.sees("None is stored", card(tab, "Final run"));
+  }
 
   await queue.add(1, { id: "late" });
   await tab.go("queues/billed/workers.end/job/late");
@@ -149,6 +154,57 @@ async function keyFilter({ tab, client }: Setting): Promise<void> {
   await tab.sees("Nothing matches");
 }
 
+async function contradictions({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue("limited");
+  await queue.configure({ concurrency: 4 });
+  await tab.go("queues/limited/workers/settings");
+  const fields = { "Back-off": "5000/1000" };
+  await tab.sees("at least its baseMs", await tab.attempt("Edit", "--backoff", { fields }));
+  await tab.click("Close");
+
+  await tab.click("Edit");
+  const dialog = tab.page.getByRole("dialog");
+  await dialog.getByLabel("Claims").selectOption("leader");
+  await tab.click("Edit", dialog);
+  await tab.sees("a limit needs durable claims", dialog);
+  await dialog.getByLabel("Concurrency", { exact: true }).fill("");
+  await tab.click("Edit", dialog);
+  await tab.sees("Updated limited");
+  const { backoff, claims, concurrency } = await queue.settings();
+  assertEquals([backoff, claims, concurrency], [null, "leader", null]);
+}
+
+async function replacedJob({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue("debounced");
+  const options = { id: "doc", delayMs: 600_000, replace: true };
+  const first = await (await queue.add("old text", options)).info();
+  const second = await queue.add("new text", options);
+  await second.promote();
+  await tab.go(`queues/debounced/workers/job/${first!.ref}`);
+  await tab.sees(/^replaced$/, tab.page.locator(".heading"));
+  await card(tab, "Details").getByRole("link").click();
+  await tab.sees("new text");
+  await tab.sees(/^waiting$/, tab.page.locator(".heading"));
+
+  const other = await queue.add("unwanted", { ...options, id: "other" });
+  const { ref } = (await other.info())!;
+  await other.cancel();
+  await tab.go(`queues/debounced/workers/job/${ref}`);
+  await tab.sees(/^cancelled$/, tab.page.locator(".heading"));
+}
+
+async function failedStep({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue("failing");
+  await using _worker = queue.work((job) => {
+    return job.step("charge", () => Promise.reject(new Error("declined")));
+  }, { onError() {} });
+  await queue.add(1, { id: "order", attempts: 1 });
+  await tab.go("queues/failing/workers/job/order");
+  const entry = tab.page.getByRole("listitem").filter({ hasText: "Step failed" });
+  await tab.sees(/^charge$/, entry);
+  await tab.sees("declined", entry);
+}
+
 testWith("chromium", "the console shows output, final runs and the jobs of a key", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true });
   await using client = await connectTo(broker);
@@ -156,7 +212,7 @@ testWith("chromium", "the console shows output, final runs and the jobs of a key
   await using tab = await ConsoleTab.open(browser, await printedLink(() => broker.stdout));
   await tab.sees(HEALTHY);
   await tab.go("queues");
-  for (const Name of ["answers", "billed", "plain", "keyed"]) {
+  for (const Name of ["answers", "billed", "plain", "keyed", "limited", "debounced", "failing"]) {
     await tab.act("Create queue", "felix queue create", { fields: { Name } });
   }
   const steps = {
@@ -164,6 +220,9 @@ testWith("chromium", "the console shows output, final runs and the jobs of a key
     "a job shows its final run, and the two link to each other": finalRun,
     "a group of final runs shows only what applies to it": finalGroup,
     "jobs are filtered by a key, which stays in the URL": keyFilter,
+    "settings that contradict each other are refused": contradictions,
+    "a replaced job links to its replacement": replacedJob,
+    "a failed step without options is named in the timeline": failedStep,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ client, tab }));

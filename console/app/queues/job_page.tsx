@@ -56,7 +56,9 @@ export function JobPage(
     <>
       <Heading
         title={`${followed ? "Final run of" : "Job"} ${found ? nameOf(found) : id}`}
-        state={found && <Badge tone={TONES[found.state]}>{found.state}</Badge>}
+        state={found && (
+          <Badge tone={TONES[found.state]}>{found.replacedBy ? "replaced" : found.state}</Badge>
+        )}
         parent={{ title: `${name} / ${group}`, href: queue.link(found?.state ?? "") }}
       >
         {offersSend && <SendValue queue={queue} job={found} onDone={query.reload} />}
@@ -102,7 +104,7 @@ function Summary(
   { queue, job, followed }: { queue: Queue; job: Job; followed: Queue | undefined },
 ): JSX.Element {
   const scope = useScope();
-  const { parent, waitsFor, progress, addedAt, dueAt, finishedAt } = job;
+  const { parent, waitsFor, replacedBy, progress, addedAt, dueAt, finishedAt } = job;
   const firstStart = firstStartOf(job);
   const tookMs = lastRunMs(job);
   return (
@@ -127,6 +129,7 @@ function Summary(
             </a>
           ),
           "Waits for": waitsFor && <a href={queue.link("job", waitsFor)}>{waitsFor}</a>,
+          "Replaced by": replacedBy && <a href={queue.link("job", replacedBy)}>{replacedBy}</a>,
           Reference: job.ref,
           Priority: job.priority,
           Attempts: job.attempts,
