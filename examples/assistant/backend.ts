@@ -31,10 +31,9 @@ app.get("/page.js", (c) => c.body(script, 200, { "content-type": "text/javascrip
 // A real backend takes the customer from its own session, and not from the path.
 app.get("/customers/:customer/session", async (c) => {
   const { customer } = c.req.param();
-  // A `*` in a permission is a wildcard.
-  if (!/^\w+$/.test(customer)) throw new HTTPException(400, { message: "no such customer" });
-  const allow = [`stream.read:questions/${customer}`];
-  const token = await client.createToken({ subject: customer, allow });
+  // A job's key is the subject of its record. A name such as "*" is refused.
+  const allow = ["stream.read:filter:questions/{customer}"];
+  const token = await client.createToken({ subject: customer, allow, names: { customer } });
   return c.json({ addresses, tenant: client.tenant, token });
 });
 
