@@ -1,5 +1,6 @@
-// The example page in real Chromium, against real brokers.
+// The example page and the browser bundle in real Chromium, against real brokers.
 
+import type { OutputItem } from "@felix/client";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { developmentSession, servePage, type Session } from "../../examples/browser/serve.ts";
@@ -7,7 +8,9 @@ import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
 
 function launch(): Promise<Browser> {
   return chromium.launch({ executablePath: locate("chromium")!, args: ["--disable-gpu"] });
@@ -65,6 +68,51 @@ testWith("chromium", "a page publishes, resumes, watches a cache and works a que
     return shards.every(({ lag }) => Number(lag) === 0);
   }, { what: "the acknowledgement" });
   assertEquals([errors, await page.textContent("#error"), [...urls]], [[], "", [`${addresses}/`]]);
+});
+
+testWith("chromium", "the browser bundle follows a job's output, and resumes it", async () => {
+  await using folder = await temporaryFolder();
+  const args = ["task", "--quiet", "bundle-browser", "--outdir", folder.path];
+  await new Deno.Command(Deno.execPath(), { args, cwd: REPOSITORY_ROOT }).output();
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("events");
+  await queue.add(1, { id: "answer" });
+  const [claim] = await queue.claim({ visibilityMs: 600_000 });
+  await claim!.writeOutput(["one", "two"], { from: 0 });
+
+  await using browser = await launch();
+  const page = await browser.newPage();
+  await using site = Deno.serve({ hostname: "127.0.0.1", port: 0 }, async ({ url }) => {
+    const { pathname } = new URL(url);
+    if (!pathname.endsWith(".js")) return new Response("");
+    const headers = { "content-type": "text/javascript" };
+    return new Response(await Deno.readFile(folder.path + pathname), { headers });
+  });
+  await page.goto(`http://localhost:${site.addr.port}`);
+  const session = await developmentSession(`${broker.state}/dev.json`);
+  const read = (after: string | null) =>
+    page.evaluate<OutputItem[]>(`(async () => {
+      const { connect } = await import("/mod.js");
+      const client = await connect(${JSON.stringify(session)});
+      globalThis.items = [];
+      const output = client.queue("events").job("answer").output(${JSON.stringify({ after })});
+      for await (const item of output) items.push(item);
+      return items;
+    })()`);
+  const reading = read(null);
+  await page.waitForFunction("globalThis.items?.length === 2");
+  await claim!.writeOutput([{ three: 3 }], { from: 1 });
+  await claim!.complete();
+  const items = await reading;
+  assertEquals(items.map(({ cursor: _, ...item }) => item), [
+    { type: "chunk", data: "one" },
+    { type: "chunk", data: "two" },
+    { type: "discard", keep: 1 },
+    { type: "chunk", data: { three: 3 } },
+    { type: "end", state: "completed" },
+  ]);
+  assertEquals(await read(items[1]!.cursor), items.slice(2));
 });
 
 testWith("chromium", "over wss://, a listed origin connects and another is refused", async () => {

@@ -1,4 +1,4 @@
-// A job's output, live. Rule: a feed that is opened again continues at its cursor, so it has no gap.
+// A job's output, live. Rule: a feed that is opened again continues at its cursor, without a gap.
 
 import type { OutputItem } from "@felix/client";
 import type { JSX } from "preact";

@@ -146,7 +146,7 @@ export function QueuePage(
                     current={current}
                     link={linkTo}
                   />
-                  {/* The oldest record after a final group's cursor may be a job that still runs. */}
+                  {/* For final runs, the oldest record may be a job that still runs. */}
                   {!followed && <OldestUnfinished queue={queue} />}
                 </div>
                 {current === "schedules" && <Schedules queue={queue} onChange={state.reload} />}
