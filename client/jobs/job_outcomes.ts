@@ -6,7 +6,7 @@ import type { AckOutcome } from "../groups/claim_types.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
 import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
 import { encode, JSON_CODEC, wholeJson } from "../values/codec.ts";
-import { wholeBackoff } from "./job_meta.ts";
+import { checkBackoff } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { JobBackoff } from "./queue_types.ts";
 import type { JobCodec } from "../values/value_types.ts";
@@ -48,6 +48,6 @@ export function resultOf(codec: JobCodec, value: unknown, operation: string): Ac
 
 /** A random delay after the failed attempt number `attempts`. */
 export function backoffDelay({ core }: QueueLink, backoff: JobBackoff, attempts: number): number {
-  const retry = { ...wholeBackoff(backoff, "job.fail"), maxAttempts: Infinity };
+  const retry = { ...checkBackoff(backoff, "job.fail"), maxAttempts: Infinity };
   return redeliveryDelayMs(retry, attempts, core.random());
 }

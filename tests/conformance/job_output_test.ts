@@ -269,6 +269,19 @@ testsOnOneBroker("onEnd", { durable: true }, {
     assertEquals(errors.length, 2);
   }),
 
+  "a final run is delayed until its job ends, and cannot be added": onQueue(
+    async (queue, client) => {
+      await using _ = queue.work((job) => job.waitFor("go"), { onEnd() {} });
+      const job = await queue.add(0);
+      await poll(async () => (await job.info())!.state === "parked");
+      const finals = client.queue("events", { group: "workers.end" });
+      assertEquals((await finals.job(job.id).info())!.state, "delayed");
+      await assertRejects(() => finals.add(1), Error, "add the job to workers");
+      await job.send("go", 1);
+      await finals.job(job.id).result();
+    },
+  ),
+
   "both workers stop together, also if one's group is deleted": onQueue(async (queue, client) => {
     let ends = 0;
     const worker = queue.work(() => {}, { onEnd: () => ends++ });

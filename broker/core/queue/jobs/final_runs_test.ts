@@ -81,7 +81,7 @@ groupTest("a retry waits for the final run, whose steps it deletes", 0, async (w
   assertEquals(await resultOf(() => actions.redrive(world.group(), 0)), "overloaded retry");
   assertEquals(await actions.redriveMany(world.group(), [0]), []);
   const [run] = await claimFinal(world);
-  const owner = await jobs.saveSteps(world.group(FINAL), run!, { steps: [bytes("{}\n")] });
+  const { owner } = await jobs.saveSteps(world.group(FINAL), run!, { steps: [bytes("{}\n")] });
   await world.group(FINAL).ack(run!);
   await actions.redrive(world.group(), 0);
   assertEquals([jobs.steps.bytesOf(owner, 0), await finish(world)], [0, ""]);
