@@ -224,6 +224,22 @@ export const SCENARIOS: Scenarios = {
       assertEquals([...new Set(await Promise.all(lists))], ["a"]);
     },
   },
+  "a dead worker's job is delivered again although its leaders keep failing": {
+    async run(cluster) {
+      await create(cluster, "stream", "lost");
+      await using client = await cluster.connect();
+      const queue = client.queue("lost");
+      await queue.add(1);
+      await queue.claim({ visibilityMs: 30_000 });
+      let attempts = 0;
+      await using _worker = queue.work((job) => attempts = job.attempts);
+      for (let round = 0; round < 12 && attempts === 0; round++) {
+        await failOver(cluster, "lost");
+        await sleep(6000);
+      }
+      assertEquals(attempts, 2);
+    },
+  },
   "steps and children survive failovers and worker faults": {
     async run(cluster) {
       for (const stream of [FLOWS, WORKED]) await create(cluster, "stream", stream);
