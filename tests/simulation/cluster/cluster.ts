@@ -27,6 +27,8 @@ export const LIMITED = "limited";
 export const WORKED = "worked";
 /** The queue of parent and child jobs (`FlowJobs`). */
 export const FLOWS = "flows";
+/** The queue whose jobs have output and final runs (`EndedJobs`). */
+export const ENDED = "ended";
 /** The queue whose jobs get simultaneous actions (`ContestedJobs`). */
 export const CONTESTED = "contested";
 /** The queue whose oldest jobs keep postponing themselves (`PostponedJobs`). */

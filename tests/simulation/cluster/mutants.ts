@@ -41,6 +41,63 @@ export const MUTANTS: readonly Mutant[] = [
     to: "&& false) return OUT_OF_TURN;",
     profile: "does not overtake one with an id",
   },
+  // Safeguards of claims, final runs and output.
+  {
+    name: "each new leader begins a claim again",
+    file: "core/queue/group/group.ts",
+    from: "state?.noteRemainders(nowMs);",
+    to: "",
+    profile: "leaders keep failing",
+  },
+  {
+    name: "a retry does not reopen the final run",
+    file: "core/queue/jobs/final_runs.ts",
+    from: ", (offset) => this.#reopen(group.name, [offset]));",
+    to: ");",
+    profile: "endings and output of every kind",
+  },
+  {
+    name: "a second ending's final run keeps the steps of the first",
+    file: "core/queue/jobs/final_runs.ts",
+    from: "await this.#jobs.steps.clear(final.stepOwner, offsets);",
+    to: "",
+    profile: "endings and output of every kind",
+  },
+  {
+    name: "a new leader does not release the final runs of earlier endings",
+    file: "core/queue/group/group.ts",
+    from: "if (isOpen) this.#admit(tracker, 0, Infinity);",
+    to: "",
+    profile: "endings and output survive failovers",
+  },
+  {
+    name: "the final runs of a job share an idempotency key",
+    file: "../client/jobs/running_job.ts",
+    from: "Promise.resolve(ending.finished_ms)",
+    to: "Promise.resolve(0n)",
+    profile: "endings and output of every kind",
+  },
+  {
+    name: "a step keeps the chunks that it has not repeated",
+    file: "../client/jobs/steps/run_step.ts",
+    from: "output?.end(name);",
+    to: "",
+    profile: "endings and output of every kind",
+  },
+  {
+    name: "a step's result is stored before its chunks",
+    file: "../client/jobs/steps/run_step.ts",
+    from: "if (output !== undefined) await store.waitFor(output.flush());",
+    to: "",
+    profile: "endings and output survive",
+  },
+  {
+    name: "a restart keeps the job's output",
+    file: "core/queue/jobs/job_steps.ts",
+    from: "await this.#outputs.delete(owner, offset);",
+    to: "",
+    profile: "endings and output of every kind",
+  },
   // Safeguards of jobs that wait for the previous job with their id.
   {
     name: "a timer does not wait for the previous job",

@@ -6,7 +6,7 @@ import { PollTimeout, sleep } from "../../support/poll.ts";
 import type { MaintenanceTask } from "../maintenance/runs.ts";
 import { Random } from "../random.ts";
 import { serviceScenario, type ServiceTask } from "../service/service.ts";
-import { SCRATCH, SimulatedCluster } from "./cluster.ts";
+import { ENDED, SCRATCH, SimulatedCluster } from "./cluster.ts";
 import { setCompactionFloor } from "./workload/compaction.ts";
 import { drawPath } from "./distance.ts";
 import { createErased } from "./workload/erased_data.ts";
@@ -64,6 +64,7 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   let isDrained = false;
   await drive(cluster, task.seconds * 1000 + OVERTIME_MS, async () => {
     await cluster.createResources();
+    await cluster.createStream(ENDED);
     if (profile.eraseSeconds > 0) await createErased(cluster);
     void watchAssignments(cluster, changes);
     await workload.start();

@@ -17,6 +17,7 @@ import { KafkaWorkload } from "../kafka/kafka_workload.ts";
 import { CheckedWrites } from "./checked_writes.ts";
 import { ContestedJobs } from "./contested_jobs.ts";
 import { DebouncedJobs } from "./debounced_jobs.ts";
+import { EndedJobs } from "./ended_jobs.ts";
 import { ErasedData } from "./erased_data.ts";
 import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
@@ -216,18 +217,22 @@ export class Workload {
     this.#workers = worked.workers;
     const debounced = new DebouncedJobs(this.#cluster, client);
     const retained = new RetainedRecords(this.#cluster, client);
-    worked.workers.otherQueues.push(flows, debounced);
-    this.#jobs = [timed, limited, worked, flows, contested, postponed, debounced, retained];
+    const ended = new EndedJobs(this.#cluster, client);
+    worked.workers.otherQueues.push(flows, debounced, ended.handlers);
+    this.#jobs = [timed, limited, worked, flows, contested, postponed, debounced, retained, ended];
     const started = timed.start(this.#consumers[0]!.client);
     await Promise.all([
       started,
-      ...[limited, worked, flows, contested, postponed, retained].map((jobs) => jobs.start()),
+      ...[limited, worked, flows, contested, postponed, retained, ended].map((jobs) =>
+        jobs.start()
+      ),
     ]);
     this.#repeat(100, () => retained.step());
     this.#repeat(500, () => contested.step());
     this.#repeat(3000, () => postponed.add());
     this.#repeat(300, () => debounced.step());
     this.#repeat(1500, () => flows.step());
+    this.#repeat(1000, () => ended.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(250, () => limited.add());

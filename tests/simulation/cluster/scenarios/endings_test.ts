@@ -1,0 +1,90 @@
+// Final runs and the output of jobs through failovers, full disks and worker faults.
+
+import { assertEquals } from "@std/assert";
+import { sleep } from "../../../support/poll.ts";
+import { ENDED, type SimulatedCluster, WORKED } from "../cluster.ts";
+import type { Scenario, Scenarios } from "../scenario.ts";
+import { EndedJobs } from "../workload/ended_jobs.ts";
+import { JobWorkers } from "../workload/job_workers.ts";
+import { create, nextLeader } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const ALL_ENDINGS = [
+  "completed",
+  "dead",
+  "expired",
+  "cancelled while delayed",
+  "cancelled while waiting",
+  "cancelled while parked",
+  "cancelled while active",
+  "discarded",
+  "restarted",
+  "retried",
+  "discard",
+];
+
+/** Runs the workload while `script` does, and checks it. `wanted` must happen to some job. */
+function during(
+  script: (cluster: SimulatedCluster, workers: JobWorkers) => Promise<void>,
+  wanted: readonly string[] = [],
+): Scenario {
+  return {
+    profile: { claimMs: 5000, compactBytes: 4096 },
+    async run(cluster) {
+      for (const stream of [ENDED, WORKED]) await create(cluster, "stream", stream);
+      const jobs = new EndedJobs(cluster, await cluster.connect());
+      const workers = new JobWorkers(cluster, (problem) => jobs.problems.push(problem));
+      workers.otherQueues.push(jobs.handlers);
+      await jobs.start();
+      let isRunning = true;
+      const add = async () => {
+        while (isRunning) await Promise.all([jobs.step(), sleep(200)]);
+      };
+      const adding = add();
+      await script(cluster, workers);
+      isRunning = false;
+      await adding;
+      await jobs.finish();
+      workers.close();
+      assertEquals(jobs.problems.slice(0, 3), [], jobs.problems[0]);
+      assertEquals(wanted.filter((what) => !jobs.seen.has(what)), []);
+    },
+  };
+}
+
+/** Repeats `fault` with short pauses, while workers crash, stop and stall. */
+function repeating(fault: (cluster: SimulatedCluster) => Promise<void>): Scenario {
+  return during(async (cluster, workers) => {
+    let isRunning = true;
+    const disturb = async () => {
+      while (isRunning) await Promise.all([workers.disturb(), sleep(2000)]);
+    };
+    const disturbing = disturb();
+    for (let round = 0; round < 4; round++) {
+      await sleep(cluster.scheduler.random.between(1500, 3000));
+      await fault(cluster);
+    }
+    isRunning = false;
+    await disturbing;
+  });
+}
+
+export const SCENARIOS: Scenarios = {
+  "endings and output of every kind, without faults": during(() => sleep(12_000), ALL_ENDINGS),
+  "endings and output survive failovers and worker faults": repeating(async (cluster) => {
+    const leader = await cluster.leaderOf(ENDED);
+    leader.kill();
+    await nextLeader(cluster, ENDED, leader);
+    leader.start();
+    await cluster.settled();
+  }),
+  "endings and output survive full disks and worker faults": repeating(async (cluster) => {
+    const { brokers, scheduler: { random } } = cluster;
+    const full = random.pick([brokers, [await cluster.leaderOf(ENDED)]]);
+    for (const { volume } of full) volume.disk.capacityBytes = 0;
+    await sleep(random.pick([300, 3000]));
+    cluster.heal();
+  }),
+};
+
+Deno.test("final runs and output", asSteps(import.meta.url, SCENARIOS));
