@@ -40,10 +40,13 @@ function during(
       const add = async () => {
         while (isRunning) await Promise.all([jobs.step(), sleep(200)]);
       };
-      const adding = add();
+      const hold = async () => {
+        while (isRunning) await jobs.holdFinalRuns();
+      };
+      const loops = [add(), hold()];
       await script(cluster, workers);
       isRunning = false;
-      await adding;
+      await Promise.all(loops);
       await jobs.finish();
       workers.close();
       assertEquals(jobs.problems.slice(0, 3), [], jobs.problems[0]);

@@ -98,7 +98,10 @@ export class EndedHandlers {
       this.#step(host, job, "left"),
       this.#step(host, job, "right"),
     ]);
-    if (kind === "restarts" && !isRestarted) await job.restart({ name, kind, isRestarted: true });
+    if (kind === "restarts" && !isRestarted) {
+      await this.#step(host, job, "before");
+      await job.restart({ name, kind, isRestarted: true });
+    }
     if (random.chance(0.15)) throw new Error("flaky");
     await job.step("lost", () => {
       job.output.write("lost");

@@ -126,12 +126,22 @@ export class EndedJobs {
     await this.#queue.resume(CALL).catch(ignoreFailedCall);
   }
 
+  /** Pauses the final runs for a while, so that faults, retries and discards meet waiting ones. */
+  async holdFinalRuns(): Promise<void> {
+    await this.#finals.pause(CALL).catch(ignoreFailedCall);
+    await sleep(2000);
+    await this.#finals.resume(CALL).catch(ignoreFailedCall);
+    await sleep(1000);
+  }
+
   /** Waits until every reader has its end and no final run is left, and checks the final runs. */
   async finish(): Promise<void> {
     const { claimMs } = this.#cluster.profile;
     await eventually("jobs or their final runs do not end", async () => {
       // A `pause` that timed out may have arrived after its `resume`.
-      if ((await this.#queue.settings(CALL)).paused) await this.#queue.resume(CALL);
+      for (const queue of [this.#queue, this.#finals]) {
+        if ((await queue.settings(CALL)).paused) await queue.resume(CALL);
+      }
       if (this.problems.length > 0) return null;
       await this.#cancelLateJobs();
       if (this.#open.size > 0) return `no end of ${[...this.#open].map(({ name }) => name)}`;

@@ -233,6 +233,7 @@ export class Workload {
     this.#repeat(300, () => debounced.step());
     this.#repeat(1500, () => flows.step());
     this.#repeat(1000, () => ended.step());
+    this.#repeat(2000, () => ended.holdFinalRuns());
     this.#repeat(400, () => timed.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(250, () => limited.add());
