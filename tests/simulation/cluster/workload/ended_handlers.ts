@@ -102,10 +102,10 @@ export class EndedHandlers {
       await this.#step(host, job, "before");
       await job.restart({ name, kind, isRestarted: true });
     }
-    if (random.chance(0.15)) throw new Error("flaky");
+    if (random.chance(0.15)) throw bare(new Error("flaky"));
     await job.step("lost", () => {
       job.output.write("lost");
-      throw new Error("lost");
+      throw bare(new Error("lost"));
     }, { attempts: 1 }).catch(() => {});
     if (kind === "parks") await job.sleep("nap", LINGER_MS);
     for (let ms = 0; kind === "busy" && ms < LINGER_MS; ms += 500) {
@@ -114,7 +114,7 @@ export class EndedHandlers {
     }
     job.output.write(outside[2]);
     notes.outputs.set(label, { [OUTSIDE]: outside, left, right });
-    if (notes.isDoomed) throw new RangeError(label);
+    if (notes.isDoomed) throw bare(new RangeError(label));
     return label;
   }
 
@@ -134,7 +134,7 @@ export class EndedHandlers {
         for (const chunk of chunks) {
           yield chunk;
           await sleep(random.pick([0, 60, 250]));
-          if (chunk === failsAfter) throw new Error("the model fails");
+          if (chunk === failsAfter) throw bare(new Error("the model fails"));
         }
       }
       return await job.output.pipe(model());
@@ -172,9 +172,15 @@ export class EndedHandlers {
     run.bill ??= bill;
     this.#check(run.bill === bill, `${what} stored ${run.bill}, and then ${bill}`);
     await sleep(random.pick([0, 0, 400]));
-    if (random.chance(0.15)) throw new Error("flaky");
+    if (random.chance(0.15)) throw bare(new Error("flaky"));
     run.hasReturned = true;
   }
+}
+
+/** Drops an error's stack. Stacks would make up most of the journal, which erasure has to copy. */
+function bare(error: Error): Error {
+  error.stack = String(error);
+  return error;
 }
 
 /** A killed process still runs the microtasks of its last event, but must do no more work. */

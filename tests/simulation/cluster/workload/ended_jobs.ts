@@ -153,6 +153,20 @@ export class EndedJobs {
       if (!this.#open.has(life)) this.#checkFinalRuns(life);
     }
     this.#stop.abort();
+    await this.#expireAll().catch((error) => this.#check(false, error.message));
+  }
+
+  /** Shortens the results' time to live, and waits until the last job's output has gone too. */
+  async #expireAll(): Promise<void> {
+    const last = this.#lives.findLast(({ endings }) => endings.at(-1)?.state === "completed");
+    // A job that ended while a clock was ahead is retained for that much longer.
+    const isDue = !this.#cluster.scheduler.hasClockJumped && this.problems.length === 0;
+    await eventually("output outlasts its result", async () => {
+      await this.#queue.configure({ resultTtlMs: 1000 });
+      if (last === undefined || !isDue) return null;
+      const [first] = await Array.fromAsync(last.handle.output({ follow: false }));
+      return first?.type === "end" && first.state === "expired" ? null : last.name;
+    });
   }
 
   /** Cancels the jobs that a leader whose clock was ahead has parked until long after the run. */
