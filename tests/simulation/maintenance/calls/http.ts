@@ -92,6 +92,7 @@ export const HTTP_ROWS: readonly Row[] = [
     getQueueSettings: call(whole("getQueueSettings")),
     listJobs: call(whole("listJobs", { query: { state: "dead" } })),
     getJob: call(whole("getJob", { params: { id: "done" } })),
+    followOutput: call(whole("followOutput", { params: { id: "done" } })),
     listSchedules: call(whole("listSchedules")),
   }),
   ...routesOn("pool", {
@@ -101,6 +102,11 @@ export const HTTP_ROWS: readonly Row[] = [
     claimJobs: call(async (send) => (await claim(send)).id),
     extendClaim: withReceipt("extendClaim", { visibilityMs: 60_000 }),
     reportProgress: withReceipt("reportProgress", { progress: 1 }),
+    writeOutput: after(
+      claim,
+      (send, _id, params) =>
+        send("writeOutput", { params, query: { from: "0" }, body: [{ data: "a" }] }),
+    ),
     completeJob: withReceipt("completeJob", { result: 1 }),
     failJob: withReceipt("failJob", { error: "bad", ...LATER }),
     retryJob: after(kill, (send, _id, params) => send("retryJob", { params })),

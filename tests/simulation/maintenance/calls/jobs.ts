@@ -1,6 +1,6 @@
 // The rows of queues. `jobs` has a worker, and a row that claims has a new group on `pool`.
 
-import type { FelixClient, QueueHandle } from "@felix/client";
+import type { ClaimedJob, FelixClient, QueueHandle } from "@felix/client";
 import { handleAll } from "./groups.ts";
 import { addLater, after, call, claimOne, count, killOne, LATER, LONE } from "./row.ts";
 import { type Row, rowsOn, YEARLY } from "./row.ts";
@@ -12,6 +12,12 @@ const schedule = (jobs: QueueHandle, name: string) => jobs.schedule(name, YEARLY
 const isDuplicate = async (jobs: QueueHandle, id: string) =>
   (await jobs.add("echo", { id })).duplicate;
 
+/** Turns the final runs on, and makes a job a dead letter. */
+async function endOne(pool: QueueHandle): Promise<ClaimedJob> {
+  await pool.claim({ ended: true, waitMs: 0 });
+  return await killOne(pool);
+}
+
 const WORKED = rowsOn("jobs", queue, {
   "QueueHandle.add": call(isDuplicate),
   "QueueHandle.add, with a known id": after(addLater, isDuplicate),
@@ -21,6 +27,9 @@ const WORKED = rowsOn("jobs", queue, {
   "JobHandle.result, of a new job": call(async (jobs) => (await jobs.add("echo")).result()),
   "QueueHandle.request": call((jobs) => jobs.request("echo")),
   "Job.step, Job.sleep and Job.children": call(async (jobs) => (await jobs.add("flow")).result()),
+  "JobHandle.output, JobOutput.write and JobOutput.pipe": call(async (jobs) =>
+    Array.fromAsync((await jobs.add("talk")).output())
+  ),
   "JobHandle.cancel": after(addLater, (jobs, id) => jobs.job(id).cancel()),
   "QueueHandle.cancelAll": after(
     (jobs, key) => jobs.add("echo", { key, ...LATER }),
@@ -52,6 +61,7 @@ const KNOWN = rowsOn("known", queue, {
     }))
   ),
   "JobHandle.result": call((known) => known.job("done").result()),
+  "JobHandle.output": call((known) => Array.fromAsync(known.job("done").output())),
   "JobHandle.follow": call((known) =>
     Array.fromAsync(known.job("done").follow(), ({ state }) => state)
   ),
@@ -73,6 +83,19 @@ const CLAIMED = rowsOn("pool", (client, name, group) => client.queue(name, { gro
   }),
   "JobClaim.extend": after(claimOne, (_pool, _id, job) => job.extend(60_000)),
   "JobClaim.report": after(claimOne, (_pool, _id, job) => job.report({ progress: 1 })),
+  "JobClaim.writeOutput": after(claimOne, async (pool, _id, job) => {
+    await job.writeOutput(["a", "b"], { from: 0 });
+    await job.writeOutput(["c"], { from: 1 });
+    return await Array.fromAsync(pool.job(job.id).output({ follow: false }));
+  }),
+  "QueueHandle.claim, of the first final run": call((pool) =>
+    pool.claim({ ended: true, waitMs: 0 })
+  ),
+  "QueueHandle.claim, of a final run": after(endOne, async (pool, _id, { id }) => {
+    const [run] = await pool.claim({ ended: true });
+    await run?.complete();
+    return [run?.attempts, run?.ending?.state, await pool.job(id).retry()];
+  }),
   "JobHandle.retry": after(killOne, (pool, _id, { id }) => pool.job(id).retry()),
   "QueueHandle.retryDead": after(killOne, (pool) => pool.retryDead()),
   "QueueHandle.drain": after((pool) => pool.configure({ attempts: 3 }), (pool) => pool.drain()),
@@ -86,6 +109,9 @@ const CLAIMED = rowsOn("pool", (client, name, group) => client.queue(name, { gro
     return (await pool.settings()).paused;
   }),
   "QueueHandle.work": call((pool) => handleAll((handle) => pool.work(() => handle(1)))),
+  "QueueHandle.work, with onEnd": call((pool) =>
+    handleAll((handle) => pool.work(() => {}, { onEnd: () => handle(1) }))
+  ),
   "QueueHandle.workBatch": call((pool) =>
     handleAll((handle) => pool.workBatch((jobs) => handle(jobs.length)))
   ),

@@ -114,7 +114,9 @@ export async function fill(client: FelixClient): Promise<void> {
 
   const known = client.queue("known");
   await known.add(1, { id: "done" });
-  await (await claimOne(known)).complete("ok");
+  const done = await claimOne(known);
+  await done.writeOutput(["a", "b"], { from: 0 });
+  await done.complete("ok");
   await known.add(1, { id: "dead" });
   await killOne(known);
   await known.add(1, { id: "active" });
@@ -126,6 +128,10 @@ export async function fill(client: FelixClient): Promise<void> {
   const jobs = client.queue("jobs");
   await jobs.schedule("yearly", YEARLY, "echo");
   jobs.work(async (job) => {
+    if (job.data === "talk") {
+      job.output.write("a");
+      return await job.step("rest", () => job.output.pipe(["b", "c"]));
+    }
     if (job.data !== "flow") return `attempt ${job.attempts}`;
     const stored = await job.step("one", () => 1);
     await job.sleep("two", 50);

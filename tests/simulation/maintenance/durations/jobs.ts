@@ -4,7 +4,8 @@ import type { JobOptions, QueueHandle, QueueSettings, WorkOptions } from "@felix
 import type { HandlerJob } from "@felix/client";
 import { sleep } from "../../../support/poll.ts";
 import { failure } from "../answer.ts";
-import { END_MS, follow, LASTS_MS, type Row, rowsOf, type Scene, type Time } from "./row.ts";
+import { END_MS, follow, LASTS_MS, orderOf, type Row, rowsOf } from "./row.ts";
+import type { Scene, Time } from "./row.ts";
 
 const DELAY = { delayMs: LASTS_MS };
 /** A new leader restores a window of a minute or less with a margin, and a longer one exactly. */
@@ -158,6 +159,13 @@ const EXPIRIES: Record<string, Row["run"]> = {
       return !info?.steps?.length && !info?.logs?.length && info?.progress === undefined;
     });
   },
+  async "resultTtlMs, of output"({ queue, when }) {
+    await queue.configure({ resultTtlMs: LASTS_MS });
+    const job = await queue.add(1);
+    queue.work((job) => job.output.write("a"));
+    await job.result();
+    return await when(async () => (await Array.fromAsync(job.output()))[0]?.type === "end");
+  },
   async "deadRetentionMs"({ queue, when }) {
     await queue.configure({ deadRetentionMs: LASTS_MS });
     await queue.add(1);
@@ -223,6 +231,11 @@ const CLAIMS: Record<string, Row["run"]> = {
     await claim(queue, LASTS_MS);
     return await when(() => claim(queue));
   },
+  async "visibilityMs, of a lost claim that outlasts each leader"({ queue, when }) {
+    await queue.add(1);
+    await claim(queue, 30_000);
+    return await when(() => claim(queue)) !== "never";
+  },
   "attemptTimeoutMs": startsOfOne(
     { attemptTimeoutMs: LASTS_MS, backoff: { baseMs: 1 } },
     (_job, run) => run === 1 && sleep(END_MS),
@@ -242,6 +255,40 @@ const CLAIMS: Record<string, Row["run"]> = {
       Array.fromAsync(job.follow()),
     ]);
     return [result, infos.at(-1)?.state, infos.at(-1)?.progress, infos.at(-1)?.logs?.length];
+  },
+  async "JobHandle.output and JobOutput.pipe, of a running job"({ queue, other, name }) {
+    const count = LASTS_MS / 250;
+    async function* model(): AsyncGenerator<string> {
+      for (let index = 0; index < count; index++) yield await sleep(250).then(() => `${index}`);
+    }
+    const job = await queue.add(1, { attempts: 1 });
+    other.queue(name).work((job) => job.step("s", () => job.output.pipe(model())));
+    const items = await Array.fromAsync(job.output());
+    const chunks = items.slice(0, -1).map((item) => item.type === "chunk" ? item.data : item.type);
+    return [orderOf(chunks, count), items.at(-1)];
+  },
+  async "QueueHandle.work, with onEnd that sleeps"({ queue, now, at }) {
+    const steps: unknown[] = [];
+    await queue.add(1);
+    queue.work(() => 7, {
+      async onEnd(job, { state, result }) {
+        await job.step("before", () => steps.push([state, result]));
+        await job.sleep("s", LASTS_MS);
+        await job.step("after", () => steps.push(now()));
+      },
+    });
+    await at(END_MS);
+    return steps;
+  },
+  async "QueueHandle.work, with onEnd for many jobs"({ queue, other, name, at }) {
+    const ended: number[] = [];
+    other.queue<number>(name).work(() => {}, { onEnd: (job) => ended.push(job.data) });
+    for (let index = 0; index < 60; index++) {
+      await at(index * 1100);
+      await queue.add(index);
+    }
+    await at(END_MS);
+    return orderOf(ended.sort((a, b) => a - b).map(String), 60);
   },
   async "JobHandle.cancel, of a running job"({ queue, other, name, at, now }) {
     const job = await queue.add(1);
