@@ -1,5 +1,5 @@
-// `deno task bench output [ROW...] [--smoke]`: what the output of jobs and their final runs cost the
-// broker. This process adds the jobs and reads their output, and a child process runs them.
+// `deno task bench output [ROW...] [--smoke]`: what the output of jobs and their final runs cost
+// the broker. This process adds the jobs and reads their output, and a child process runs them.
 
 import type { JobHandle, QueueHandle } from "@felix/client";
 import { assertEquals } from "@std/assert";

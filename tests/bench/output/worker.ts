@@ -1,5 +1,5 @@
-// The worker process of `deno task bench output`. Its argument is a `WorkerTask` as JSON. It answers
-// each line `{ "jobs": N }` once it has finished that many jobs in all, and ends with its stdin.
+// The worker process of `deno task bench output`. Its argument is a `WorkerTask` as JSON. It
+// answers each line `{ "jobs": N }` once it has finished N jobs in all, and ends with its stdin.
 
 import { connect, type ConnectOptions, type HandlerJob } from "@felix/client";
 import { poll } from "../../support/poll.ts";

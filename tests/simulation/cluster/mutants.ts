@@ -68,7 +68,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: "core/queue/group/group.ts",
     from: "if (isOpen) this.#admit(tracker, 0, Infinity);",
     to: "",
-    profile: "endings and output survive failovers",
+    profile: "waiting final runs",
   },
   {
     name: "the final runs of a job share an idempotency key",

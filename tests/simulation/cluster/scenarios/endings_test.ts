@@ -1,12 +1,12 @@
 // Final runs and the output of jobs through failovers, full disks and worker faults.
 
 import { assertEquals } from "@std/assert";
-import { sleep } from "../../../support/poll.ts";
+import { poll, sleep } from "../../../support/poll.ts";
 import { ENDED, type SimulatedCluster, WORKED } from "../cluster.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
 import { EndedJobs } from "../workload/ended_jobs.ts";
 import { JobWorkers } from "../workload/job_workers.ts";
-import { create, nextLeader } from "./scene.ts";
+import { create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const ALL_ENDINGS = [
@@ -22,6 +22,14 @@ const ALL_ENDINGS = [
   "retried",
   "discard",
 ];
+
+async function failOver(cluster: SimulatedCluster): Promise<void> {
+  const leader = await cluster.leaderOf(ENDED);
+  leader.kill();
+  await nextLeader(cluster, ENDED, leader);
+  leader.start();
+  await cluster.settled();
+}
 
 /** Runs the workload while `script` does, and checks it. `wanted` must happen to some job. */
 function during(
@@ -74,11 +82,15 @@ function repeating(fault: (cluster: SimulatedCluster) => Promise<void>): Scenari
 
 export const SCENARIOS: Scenarios = {
   "endings and output of every kind, without faults": during(() => sleep(12_000), ALL_ENDINGS),
-  "endings and output survive failovers and worker faults": repeating(async (cluster) => {
-    const leader = await cluster.leaderOf(ENDED);
-    leader.kill();
-    await nextLeader(cluster, ENDED, leader);
-    leader.start();
+  "endings and output survive failovers and worker faults": repeating(failOver),
+  "endings and output survive blackouts, moves and worker faults": repeating(async (cluster) => {
+    const { brokers, scheduler: { random } } = cluster;
+    if (random.chance(0.3)) return await moveTo(cluster, ENDED, random.pick(brokers));
+    for (const broker of brokers) {
+      broker.kill();
+      broker.volume.losePower({ names: "kept", data: "lost" });
+    }
+    cluster.heal();
     await cluster.settled();
   }),
   "endings and output survive full disks and worker faults": repeating(async (cluster) => {
@@ -88,6 +100,21 @@ export const SCENARIOS: Scenarios = {
     await sleep(random.pick([300, 3000]));
     cluster.heal();
   }),
+  "a new leader delivers waiting final runs, although no further job ends": {
+    async run(cluster) {
+      await create(cluster, "stream", ENDED);
+      await using client = await cluster.connect();
+      const queue = client.queue(ENDED);
+      await queue.claim({ ended: true, waitMs: 0 });
+      const job = await queue.add(1);
+      await job.cancel();
+      await failOver(cluster);
+      const states: string[] = [];
+      await using _worker = queue.work(() => {}, { onEnd: (_, { state }) => states.push(state) });
+      await poll(() => states.length > 0, { what: "the final run" });
+      assertEquals(states, ["cancelled"]);
+    },
+  },
 };
 
 Deno.test("final runs and output", asSteps(import.meta.url, SCENARIOS));
