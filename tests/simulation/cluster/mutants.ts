@@ -51,8 +51,8 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a retry does not reopen the final run",
-    file: "core/queue/jobs/final_runs.ts",
-    from: ", (offset) => this.#reopen(group.name, [offset]));",
+    file: "core/queue/actions/job_actions.ts",
+    from: ", (offset) => this.#finals.reopen(group.name, [offset]));",
     to: ");",
     profile: "endings and output of every kind",
   },
