@@ -285,7 +285,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a group forgets the jobs that were moved into the journal",
     file: "core/queue/group/group.ts",
-    from: "this.policy.settings.keep ? journal.jobs.moved",
+    from: "journal.jobs.keeps(this.name) ? journal.jobs.moved",
     to: "false ? journal.jobs.moved",
     profile: "outlive retention",
   },

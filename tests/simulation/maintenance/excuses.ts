@@ -57,7 +57,7 @@ export const EXCUSES: readonly Excuse[] = [
   {
     rows: ["visibilityMs, of a job's lost claim"],
     page: "docs/guarantees.md",
-    sentence: "A job's claim lasts its whole `visibilityMs` again.",
+    sentence: "A job's claim lasts at most its whole `visibilityMs` again.",
   },
   {
     rows: ["lockMs, of a slow getOrSet with a waiter"],
