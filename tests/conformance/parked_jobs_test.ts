@@ -5,7 +5,7 @@ import type { HandlerJob, JobHandle, QueueHandle } from "@felix/client";
 import { JobError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
-import { onQueue } from "../support/dev_client.ts";
+import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
 
@@ -201,6 +201,25 @@ testsOnOneBroker("parked jobs", { durable: true }, {
       assertEquals(workers.reduce((sum, { starts }) => sum + starts, 0), 1);
     },
   ),
+
+  "a value and the claim that it causes share one fsync": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    const queue = client.queue("events");
+    const fsyncs = () => broker.metric("felix_storage_sync_total");
+    const costs: number[] = [];
+    let before = 0;
+    await using _ = queue.work(async (job) => {
+      await job.waitFor("go");
+      await job.step("count", async () => costs.push(await fsyncs() - before));
+    });
+    for (let turn = 0; turn < 9; turn++) {
+      const job = await queue.add(0);
+      await reaches(job, "parked");
+      before = await fsyncs();
+      await answer(job, "go");
+    }
+    assertEquals(Math.min(...costs), 1);
+  },
 
   "generated handlers end alike on any mix of two workers": onQueue(async (queue) => {
     const property = fc.asyncProperty(turns, async (turns) => {

@@ -134,7 +134,10 @@ export class RecentEnvelopes {
 
   /** Calls `take` with the records from offset `first`, for each batch that starts below `end`. */
   replay(first: number, end: number, take: (delivery: Delivery) => void): void {
-    for (let at = 0; at < this.#ring.length; at++) {
+    // Most readers want the newest records.
+    let start = Math.max(0, this.#ring.length - 1);
+    while (start > 0 && this.#ring.at(start)!.base > first) start--;
+    for (let at = start; at < this.#ring.length; at++) {
       const envelope = this.#ring.at(at)!;
       const skip = first - envelope.base;
       if (skip >= envelope.count) continue;

@@ -12,9 +12,9 @@ import type {
   StreamRecordsMessage,
 } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
-import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
+import { bodyBytes, MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
 import type { PageResult, ReadRecord, StreamShard } from "../../core/mod.ts";
-import { SMALL_BYTES } from "../../memory/send_memory.ts";
+import { LARGE_BYTES, SMALL_BYTES } from "../../memory/send_memory.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
 import { LogIdentity } from "../log_identity.ts";
@@ -29,6 +29,8 @@ export type ReadRequest = StreamReadMessage | OffsetForTimeMessage | StateGetMes
 const SEARCH_MS = 1000;
 /** What a record adds to a response, besides its payload, key and headers. */
 const RECORD_BYTES = 64;
+/** A backward read of at most so many records is no search. */
+const TAIL_RECORDS = 100;
 
 /** The most payload bytes in the response. */
 export function readBytes(request: ReadRequest): number {
@@ -55,7 +57,7 @@ function readUnconfirmed(
 ): Promise<Message> {
   const dueMs = context.nowMs() + SEARCH_MS;
   const start = () => read(shard, request, client, () => context.nowMs() >= dueMs);
-  return isScan(request) ? context.scans.run(start) : start();
+  return isScan(shard, request) ? context.scans.run(start) : start();
 }
 
 /** A page that has been read. */
@@ -77,7 +79,7 @@ export async function readSmallPage(
   const shard = findShard(context, client, "stream.read", request);
   if ("code" in shard || shard.log === null) return null;
   // A lower limit would not make a scan read less.
-  const isLimited = !isScan(request) && maxBytesOf(request) > SMALL_BYTES;
+  const isLimited = !isScan(shard, request) && maxBytesOf(request) > SMALL_BYTES;
   const asked = isLimited ? { ...request, max_bytes: BigInt(SMALL_BYTES) } : request;
   const end = Math.min(Number(request.end ?? Infinity), shard.end);
   const reading = readUnconfirmed(context, shard, client, asked);
@@ -96,8 +98,18 @@ export async function readSmallPage(
   return bytes <= SMALL_BYTES ? { bytes, response } : null;
 }
 
-function isScan(request: ReadRequest): boolean {
-  return "subjects" in request || "newest" in request;
+function isScan(shard: StreamShard, request: ReadRequest): boolean {
+  return "subjects" in request || ("newest" in request && !isShortTail(shard, request));
+}
+
+/** Whether a read asks for a shard's last records, and those are known to be few and small. */
+export function isShortTail(shard: StreamShard, request: StreamReadMessage): boolean {
+  const { newest, subjects, end, max_records: count } = request;
+  if (!newest || subjects || end !== undefined || count < 1 || count > TAIL_RECORDS) return false;
+  const first = Math.max(shard.base, shard.tail - count);
+  if (first < shard.oldest) return false;
+  const batches = shard.recentFrom(first, Infinity);
+  return batches.reduce((sum, batch) => sum + bodyBytes(batch), 0) < LARGE_BYTES;
 }
 
 async function read(
