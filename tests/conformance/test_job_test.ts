@@ -255,3 +255,9 @@ Deno.test("a test job runs onEnd after each kind of ending", async () => {
   ]);
   await assertRejects(() => testJob({}).run(() => 7, { onEnd: dies }), Error, "refused");
 });
+
+Deno.test("a stand-in makes a test job take the path before a patch", async () => {
+  const handler = (job: HandlerJob) => job.patched("new");
+  assertEquals(await testJob(0).run(handler), true);
+  assertEquals(await testJob(0, { steps: { new: () => false } }).run(handler), false);
+});

@@ -10,6 +10,9 @@ import type { Entry, StepStore } from "./step_store.ts";
 /** The most open waits that a pause stores, which leaves the progress entry room for its log. */
 const MAX_AWAITED = 16;
 
+/** How long a handler has to act on a value before a step that has paused its job starts again. */
+const HEAD_START_MS = 1000;
+
 /** The options of `job.retryAfter`. */
 export interface PauseOptions {
   readonly wholeKey?: boolean | undefined;
@@ -45,10 +48,23 @@ export class JobPause {
     return [...awaited].filter((name) => !outers.has(name)).slice(0, MAX_AWAITED);
   }
 
-  /** Whether the job was woken during a pause, and the handler has no value yet. Needs a load. */
+  /** Whether a step that is called now must wait. Needs a load. */
   get isInForce(): boolean {
-    const { nowMs, progress: { pause } } = this.#store;
-    return pause?.awaited !== undefined && !this.#isAnswered && nowMs < pause.until;
+    return this.#store.nowMs < this.#untilMs;
+  }
+
+  /**
+   * The end of a pause during which the job was woken, while the handler has no value yet. A value
+   * that it gets only after the pause extends that, or the step could pause the job again at once.
+   */
+  get #untilMs(): number {
+    const store = this.#store;
+    const { nowMs, progress: { pause } } = store;
+    if (pause === undefined) return 0;
+    const isNew = (name: string) =>
+      store.first(name, "wait") && store.first(name, "received") && !store.first(name, "woke");
+    const untilMs = pause.awaited !== undefined && !this.#isAnswered ? pause.until : 0;
+    return this.openWaits.some(isNew) ? Math.max(untilMs, nowMs + HEAD_START_MS) : untilMs;
   }
 
   /** Notes that the wait `name` returns to the handler. */
@@ -58,7 +74,7 @@ export class JobPause {
 
   /** Makes a call wait until the pause that is in force has ended. */
   async wait(call: Call): Promise<void> {
-    const untilMs = this.#store.progress.pause!.until;
+    const untilMs = this.#untilMs;
     while (this.#store.nowMs < untilMs) await this.#order.wait(call, { untilMs });
   }
 

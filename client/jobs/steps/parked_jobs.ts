@@ -2,13 +2,18 @@
 // (spec/jobs.md §8): their entries, and for the latest ones the run itself. It is only a cache.
 
 import type { HeldClaim } from "../../groups/claim_types.ts";
+import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
 import type { History } from "./step_store.ts";
 
 /** A job with fewer entries costs little to load and replay. */
 const FROM_ENTRIES = 9;
 const MAX_BYTES = 64 * 1024 * 1024;
-/** A run also holds whatever its handler does, which cannot be counted in bytes. */
-const MAX_RUNS = 100;
+/**
+ * A run continues only for so long after it began. It holds its handler's variables, which cannot
+ * be counted in bytes, and which a replay would renew: a deadline, a token, a flag that was read.
+ */
+const RUN_MS = 1000;
+const MAX_RUNS = 64;
 /** What an entry costs besides its bytes. */
 const ENTRY_BYTES = 512;
 
@@ -18,11 +23,12 @@ export interface ParkedJob<Run> {
   readonly run: Run | undefined;
 }
 
-export class ParkedJobs<Run> {
+/** `sinceMs` is the start of a run on the monotonic clock. */
+export class ParkedJobs<Run extends { readonly sinceMs: number }> {
   /** By place, the oldest first. `#bytes` is the sum of `bytes`. */
   readonly #histories = new Map<string, { readonly history: History; readonly bytes: number }>();
   /** By place, the oldest first. Each is also in `#histories`. */
-  readonly #runs = new Map<string, Run>();
+  readonly #runs = new Map<string, { readonly run: Run; stopTimer(): void }>();
   #bytes = 0;
 
   keep(claim: HeldClaim, { history, run }: ParkedJob<Run>): void {
@@ -33,8 +39,11 @@ export class ParkedJobs<Run> {
     this.#remove(place);
     this.#histories.set(place, { history, bytes });
     this.#bytes += bytes;
-    if (run !== undefined) this.#runs.set(place, run);
-    if (this.#runs.size > MAX_RUNS) this.#runs.delete(this.#runs.keys().next().value!);
+    if (run !== undefined && leftMsOf(run) > 0) {
+      const stopTimer = backgroundTimeout(() => this.#takeRun(place), leftMsOf(run));
+      this.#runs.set(place, { run, stopTimer });
+    }
+    if (this.#runs.size > MAX_RUNS) this.#takeRun(this.#runs.keys().next().value!);
     while (this.#bytes > MAX_BYTES) this.#remove(this.#histories.keys().next().value!);
   }
 
@@ -42,14 +51,28 @@ export class ParkedJobs<Run> {
     return this.#histories.size === 0 ? undefined : this.#remove(placeOf(claim));
   }
 
+  clear(): void {
+    for (const place of this.#histories.keys()) this.#remove(place);
+  }
+
   #remove(place: string): ParkedJob<Run> | undefined {
-    const [kept, run] = [this.#histories.get(place), this.#runs.get(place)];
+    const kept = this.#histories.get(place);
     if (kept === undefined) return undefined;
     this.#histories.delete(place);
-    this.#runs.delete(place);
     this.#bytes -= kept.bytes;
-    return { history: kept.history, run };
+    return { history: kept.history, run: this.#takeRun(place) };
   }
+
+  #takeRun(place: string): Run | undefined {
+    const { run, stopTimer } = this.#runs.get(place) ?? {};
+    this.#runs.delete(place);
+    stopTimer?.();
+    return run && leftMsOf(run) > 0 ? run : undefined;
+  }
+}
+
+function leftMsOf({ sinceMs }: { readonly sinceMs: number }): number {
+  return sinceMs + RUN_MS - monotonicMs();
 }
 
 function placeOf({ shard, offset }: HeldClaim): string {

@@ -85,7 +85,11 @@ function jobWith<Data>(
       ),
     retryAfter: (value, how) =>
       call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),
-    patched: (name) => call({ kind: "step", name }, (job) => job.patched(name)),
+    patched: (name) => {
+      const standIn = own(options.steps, name) as (() => boolean) | undefined;
+      const make = (job: HandlerJob) => standIn ? job.step(name, standIn) : job.patched(name);
+      return call({ kind: "step", name }, make);
+    },
     idempotencyKey: (name) =>
       Promise.resolve(
         createHash("sha256").update(`${id} ${name}${round}`).digest("hex").slice(0, 32),
