@@ -110,7 +110,7 @@ Deno.test("a test job takes the branches that a worker would", async () => {
   await job.sleep("last", 86_400_000);
 });
 
-Deno.test("`run` replays a handler whenever it has parked, and records each call once", async () => {
+Deno.test("`run` replays a handler after it has parked, and records each call once", async () => {
   let [runs, tries] = [0, 0];
   const children = { labels: (item: unknown) => typeof item };
   const job = testJob(null, { values: { ok: 1 }, children });
