@@ -24,6 +24,7 @@ export interface StreamGroupOptions {
    * With `"shard"`, delivers a shard's records one at a time and in order. With `true`, does so
    * for each subject, and for a shard's records without a subject; such a member may also join a
    * group that has `"shard"`. A failing record is retried without end, unless attempts are limited.
+   * If a member crashes, up to 200 ms of the records that it has handled are repeated, in order.
    */
   readonly ordered?: boolean | "shard" | undefined;
   /** Subject filters, such as `orders.eu.>`. The group receives only the records that match one. */

@@ -33,8 +33,37 @@ const STEPS: Record<string, (open: Open, client: FelixClient) => Promise<void>> 
     assertLess(Number(client.metrics().groups.polls), COUNT / 4);
   },
 
-  async "a member with ordered: true or without prefetch gets no runs"(open, client) {
-    for (const [ordered, options] of [[true, {}], ["shard", { prefetch: 0 }]] as const) {
+  async "subjects are handled in order, with few polls"(open, client) {
+    const seen: number[] = [];
+    const group = open({ ordered: true });
+    const member = group.consume((claim) => seen.push(claim.json()));
+    await drained(group);
+    await member.stop();
+    assertEquals(Object.groupBy(seen, (n) => n % 3), Object.groupBy(ALL, (n) => n % 3));
+    assertLess(Number(client.metrics().groups.polls), COUNT / 8);
+  },
+
+  async "a follower that fails or hangs holds back only its subject"(open, client) {
+    const seen: number[] = [];
+    const repaired = Promise.withResolvers<void>();
+    let isBroken = true;
+    const group = open({ ordered: true });
+    await using _member = group.consume(async (claim) => {
+      const number = claim.json<number>();
+      if (number === 30 && isBroken) throw new Error("bad");
+      if (number === 31) await repaired.promise;
+      seen.push(number);
+    }, { ...QUICK, retry: { baseMs: 200 } });
+    await poll(() => seen.length === ALL.filter((n) => n < 30 || n % 3 === 2).length);
+    isBroken = false;
+    repaired.resolve();
+    await drained(group);
+    assertEquals(Object.groupBy(seen, (n) => n % 3), Object.groupBy(ALL, (n) => n % 3));
+    assertLess(Number(client.metrics().groups.polls), COUNT / 4);
+  },
+
+  async "a member that names no order or has no prefetch gets no runs"(open, client) {
+    for (const [ordered, options] of [[undefined, {}], ["shard", { prefetch: 0 }]] as const) {
       await open().seek(BigInt(COUNT - 20));
       const { polls } = client.metrics().groups;
       await using _member = open({ ordered }).consume(() => {}, options);

@@ -67,9 +67,10 @@ async function pollRuns(
   world: GroupWorld,
   run: number,
   request: Partial<PollRequest> = {},
+  batchesOrdered = true,
 ): Promise<Running[]> {
   const token = world.group().nextToken();
-  const worker = { id: 1, token, free: Infinity, isDurable: false };
+  const worker = { id: 1, token, free: Infinity, isDurable: false, batchesOrdered };
   const poll = { ...PLAIN_POLL, maxRecords: 9, worker, run, ...request };
   const records = await world.group().poll(poll);
   return records.filter(({ follows }) => follows === undefined).map(({ offset, attempts }) => ({
@@ -98,7 +99,8 @@ async function compareViews(
   let running: Running[] = [];
   const poll = async (maxRecords: number, run: number | null): Promise<void> => {
     const request = { maxRecords, ...run === null && { worker: undefined } };
-    for (const claim of await pollRuns(world, run ?? 0, request)) {
+    // Both forms of claims meet in the journal of an upgraded cluster.
+    for (const claim of await pollRuns(world, run ?? 0, request, maxRecords !== 2)) {
       assert(
         running.every(({ offset }) => subqueueOf(offset) !== subqueueOf(claim.offset)),
         "one at a time",
@@ -554,5 +556,87 @@ groupTest("a group reads nothing ahead once that budget is used up", 0, async (w
 
 groupTest("subjects in random order are not read with their pages", 0, async (world) => {
   const users = await fc.sample(fc.noBias(fc.nat(499)), { numRuns: 8000, seed: 1 });
-  assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`)), 14);
+  assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`)), 4);
+});
+
+groupTest("a backlog of 1,000 subjects is read at most four times", 0, async (world) => {
+  const users = await fc.sample(fc.noBias(fc.nat(999)), { numRuns: 20_000, seed: 1 });
+  assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`)), 4);
+});
+
+async function ackAll(world: GroupWorld, claims: readonly Running[]): Promise<number[]> {
+  for (const claim of claims) await world.group().ackRun(claim, { rest: claim.followers });
+  return claims.map(({ offset }) => offset);
+}
+
+groupTest("after its first claim, a poll gets the oldest records", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, [..."ababcdef"]);
+  const next = async (maxRecords: number) =>
+    ackAll(world, await pollRuns(world, 0, { maxRecords }));
+  assertEquals([await next(2), await next(3), await next(3)], [[0, 1], [2, 3, 4], [5, 6, 7]]);
+});
+
+groupTest("subjects with an older backlog hold back no other", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, [..."ab".repeat(100), "c", "d"]);
+  const served: number[] = [];
+  for (let poll = 0; poll < 3; poll++) {
+    served.push(...await ackAll(world, await pollRuns(world, 3, { maxRecords: 2 })));
+  }
+  assertEquals(served.filter((offset) => offset >= 200), [200, 201]);
+});
+
+groupTest("subjects that fail without a delay take no turn of another", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, [..."abcd", ..."wxyz".repeat(2)]);
+  const served: number[] = [];
+  for (let poll = 0; poll < 4; poll++) {
+    for (const claim of await pollRuns(world, 0, { maxRecords: 4 })) {
+      if (claim.offset < 4) await world.group().nack(claim, 0);
+      else served.push(...await ackAll(world, [claim]));
+    }
+  }
+  assertEquals(served, [4, 5, 6, 7, 8, 9, 10, 11]);
+  assertEquals(world.group().blockingRecords().map(({ attempts }) => attempts), [2, 2, 2, 2]);
+});
+
+groupTest("among many claims, only a busy subject gets a run", 0, async (world) => {
+  await join(world, ORDERED);
+  const quiet = Array.from({ length: 200 }, (_, at) => `quiet.${at}`);
+  await publish(world, [...quiet, ...quiet, ...Array(101).fill("busy")]);
+  const runs = (await pollRuns(world, 500, { maxRecords: 256 }))
+    .filter(({ followers }) => followers.length > 0);
+  assertEquals(runs.map(({ offset, followers }) => [offset, followers.length]), [[400, 100]]);
+});
+
+groupTest("a poll journals one entry, if the fleet allows that", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, [..."abcdef"]);
+  const entries = (): number[] => {
+    const { claims, retries } = world.journal.groups.get("workers")!;
+    return [claims.size, retries.size];
+  };
+  const single = await pollRuns(world, 0, { maxRecords: 3 }, false);
+  assertEquals(entries(), [0, 3]);
+  await ackAll(world, single);
+  const batched = await pollRuns(world, 0);
+  assertEquals(entries(), [1, 0]);
+  await ackAll(world, batched);
+  assertEquals([entries(), world.journal.hasRecords], [[0, 0], false]);
+});
+
+groupTest("a new leader keeps each subject of a poll behind its claim", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, [..."abc".repeat(3)]);
+  const [a, b] = await pollRuns(world, 9);
+  await world.group().ackRun(a!, { rest: [3] });
+  await world.crash();
+  assertEquals(await world.poll(9, { visibilityMs: 60_000 }), "6#1");
+  const foreign = { ...b!, token: b!.token! + 1 };
+  assertEquals(await resultOf(() => world.group().ack(foreign)), "stale_claim fatal");
+  assertEquals(await world.group().ackRun(b!, { rest: [4, 7] }), 2);
+  await world.time.pass(31_000);
+  const again = await pollRuns(world, 9);
+  assertEquals(again.map(({ offset, followers }) => [offset, followers]), [[2, []]]);
 });

@@ -1,0 +1,70 @@
+// Chooses which ready subqueue of an ordered group delivers next (spec/semantics.md §8.13). Serving
+// the oldest record first reads the log from front to back, whereas plain round-robin lets subjects
+// drift apart until each record needs a disk read of its own. But by age alone, subjects that are
+// slow or failing would always go first. So the subqueues also wait in a line, whose front gets the
+// first claim of each poll, and a returned record is served only from that line.
+
+import { popLowest, push } from "./min_heap.ts";
+
+interface Turn<Subqueue> {
+  readonly subqueue: Subqueue;
+  /** The subqueue's next record when it became ready; `null` if that record was returned. */
+  readonly offset: number | null;
+  previous: Turn<Subqueue> | null;
+  next: Turn<Subqueue> | null;
+}
+
+/** The ready subqueues of an ordered group. The caller adds each at most once until it is taken. */
+export class SubjectTurns<Subqueue> {
+  /** The ends of the line, which has every turn, in the order in which they were added. */
+  #front: Turn<Subqueue> | null = null;
+  #back: Turn<Subqueue> | null = null;
+  /** The turns that have an offset. */
+  readonly #byOffset = new Map<number, Turn<Subqueue>>();
+  /** A min-heap of the keys of `#byOffset`. A former key stays until it reaches the top. */
+  readonly #offsets: number[] = [];
+  #isFirstOfPoll = true;
+
+  get isEmpty(): boolean {
+    return this.#front === null;
+  }
+
+  /** The oldest next record of a ready subqueue, leaving out those that were returned. */
+  get oldest(): number | undefined {
+    const offsets = this.#offsets;
+    while (offsets.length > 0 && !this.#byOffset.has(offsets[0]!)) popLowest(offsets);
+    return offsets[0];
+  }
+
+  /** Adds a subqueue whose next record is at `offset`, or was returned if that is `null`. */
+  add(subqueue: Subqueue, offset: number | null): void {
+    const turn = { subqueue, offset, previous: this.#back, next: null };
+    if (this.#back === null) this.#front = turn;
+    else this.#back.next = turn;
+    this.#back = turn;
+    if (offset === null) return;
+    this.#byOffset.set(offset, turn);
+    push(this.#offsets, offset);
+  }
+
+  /** Gives the next turn to the subqueue that has waited longest. */
+  beginPoll(): void {
+    this.#isFirstOfPoll = true;
+  }
+
+  /** Removes and returns the subqueue whose turn it is. */
+  take(): Subqueue | undefined {
+    const front = this.#front;
+    if (front === null) return undefined;
+    const { oldest } = this;
+    const isInLine = this.#isFirstOfPoll || front.offset === null || oldest === undefined;
+    const turn = isInLine ? front : this.#byOffset.get(oldest)!;
+    this.#isFirstOfPoll = false;
+    if (turn.offset !== null) this.#byOffset.delete(turn.offset);
+    if (turn.previous === null) this.#front = turn.next;
+    else turn.previous.next = turn.next;
+    if (turn.next === null) this.#back = turn.previous;
+    else turn.next.previous = turn.previous;
+    return turn.subqueue;
+  }
+}
