@@ -15,6 +15,9 @@ const KAFKA_STAMP_HEADER = "felix.kafka";
  */
 const KAFKA_STAMP_BYTES = 9;
 const NULL_VALUE = 1;
+/** The first byte of a block whose key follows, after a length of four bytes. */
+const HAS_KEY = 1;
+const SHORT_KEY_BYTES = 64;
 
 /** A record's key and headers without the broker's stamp, plus the fields of a Kafka stamp. */
 export interface StoredBlock extends RecordBlock {
@@ -38,6 +41,20 @@ export function storedBlock(bytes: Uint8Array | undefined): StoredBlock {
   // Omit the time if it is -1 (Kafka's "no timestamp") or beyond the range of a `Date`.
   const time = timeMs === -1 || Number.isNaN(producerTime.getTime()) ? {} : { producerTime };
   return { ...visible, ...time, isNull: (value[0]! & NULL_VALUE) !== 0 };
+}
+
+/** The key in a record's block as text, if it has one. */
+export function subjectIn(bytes: Uint8Array | undefined): string | undefined {
+  if (bytes?.[0] !== HAS_KEY) return undefined;
+  // V8 keeps a small array on its heap, and must move it for a view or a `TextDecoder`. That costs
+  // several times as much as this loop.
+  const length = (bytes[1]! << 24 | bytes[2]! << 16 | bytes[3]! << 8 | bytes[4]!) >>> 0;
+  if (length <= SHORT_KEY_BYTES) {
+    const codes: number[] = [];
+    for (let at = 5; at < 5 + length && bytes[at]! < 0x80; at++) codes.push(bytes[at]!);
+    if (codes.length === length) return String.fromCharCode(...codes);
+  }
+  return fromUtf8(decodeRecordBlock(bytes).key!);
 }
 
 /** What a record's methods read. */

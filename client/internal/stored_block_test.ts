@@ -3,7 +3,7 @@
 
 import { encodeRecordBlock } from "@felix/wire";
 import { assertEquals } from "@std/assert";
-import { storedBlock } from "./stored_block.ts";
+import { storedBlock, subjectIn } from "./stored_block.ts";
 
 const OWN = { name: "a", value: Uint8Array.of(1) };
 
@@ -25,4 +25,14 @@ Deno.test("a record not written through Kafka keeps its headers and has no produ
   const { headers, producerTime, isNull } = storedBlock(encodeRecordBlock({ headers: [OWN] }));
   assertEquals([headers.length, producerTime, isNull], [1, undefined, undefined]);
   assertEquals(storedBlock(undefined), { headers: [] });
+});
+
+Deno.test("a subject is read whatever its length and alphabet", () => {
+  const headers = [{ name: "a", value: Uint8Array.of(1) }];
+  for (const subject of ["", "orders.1", "größe", "\ufeffa", "x".repeat(64), "x".repeat(257)]) {
+    const key = new TextEncoder().encode(subject);
+    assertEquals(subjectIn(encodeRecordBlock({ key, headers })), subject);
+  }
+  assertEquals(subjectIn(encodeRecordBlock({ headers })), undefined);
+  assertEquals(subjectIn(undefined), undefined);
 });
