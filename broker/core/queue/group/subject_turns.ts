@@ -29,13 +29,6 @@ export class SubjectTurns<Subqueue> {
     return this.#front === null;
   }
 
-  /** The oldest next record of a ready subqueue, leaving out those that were returned. */
-  get oldest(): number | undefined {
-    const offsets = this.#offsets;
-    while (offsets.length > 0 && !this.#byOffset.has(offsets[0]!)) popLowest(offsets);
-    return offsets[0];
-  }
-
   /** Adds a subqueue whose next record is at `offset`, or was returned if that is `null`. */
   add(subqueue: Subqueue, offset: number | null): void {
     const turn = { subqueue, offset, previous: this.#back, next: null };
@@ -56,9 +49,8 @@ export class SubjectTurns<Subqueue> {
   take(): Subqueue | undefined {
     const front = this.#front;
     if (front === null) return undefined;
-    const { oldest } = this;
-    const isInLine = this.#isFirstOfPoll || front.offset === null || oldest === undefined;
-    const turn = isInLine ? front : this.#byOffset.get(oldest)!;
+    const oldest = this.#oldest();
+    const turn = this.#isFirstOfPoll || front.offset === null ? front : oldest ?? front;
     this.#isFirstOfPoll = false;
     if (turn.offset !== null) this.#byOffset.delete(turn.offset);
     if (turn.previous === null) this.#front = turn.next;
@@ -66,5 +58,14 @@ export class SubjectTurns<Subqueue> {
     if (turn.next === null) this.#back = turn.previous;
     else turn.next.previous = turn.previous;
     return turn.subqueue;
+  }
+
+  /** The turn with the lowest offset. Drops the former keys from the top of the heap. */
+  #oldest(): Turn<Subqueue> | undefined {
+    for (const offsets = this.#offsets; offsets.length > 0; popLowest(offsets)) {
+      const turn = this.#byOffset.get(offsets[0]!);
+      if (turn !== undefined) return turn;
+    }
+    return undefined;
   }
 }

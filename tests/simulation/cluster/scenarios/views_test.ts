@@ -1,4 +1,4 @@
-// Groups that are ordered by shard, in a cluster (spec/semantics.md §8.13).
+// Groups that are ordered, in a cluster (spec/semantics.md §8.13).
 
 import { assert, assertEquals } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
@@ -25,6 +25,33 @@ export const SCENARIOS: Scenarios = {
       });
       await poll(() => seen.length >= 600, { deadlineMs: 120_000 });
       assertEquals(seen, [...PAYLOADS, ...PAYLOADS]);
+    },
+  },
+
+  "subjects keep their order through a failover, and one that fails holds back no other": {
+    async run(cluster) {
+      const [leader] = await create(cluster, "stream", "orders");
+      const stream = (await cluster.connect()).stream("orders");
+      const subjectOf = (payload: string): string => `s${Number(payload) % 5}`;
+      await stream.publishBatch(
+        PAYLOADS.map((payload) => ({ payload, subject: subjectOf(payload) })),
+      );
+      const seen: string[] = [];
+      let isBroken = true;
+      const clients = [await cluster.connect(), await cluster.connect()];
+      for (const client of clients) {
+        client.group("orders", "view", { ordered: true }).consume(async (record) => {
+          await sleep(1);
+          if (record.text() === "50" && isBroken) throw new Error("bad");
+          if (seen.push(record.text()) === 120) leader.kill();
+        }, { retry: { baseMs: 500, maxMs: 1000 }, onError() {} });
+      }
+      const healthy = PAYLOADS.filter((each) => Number(each) < 50 || subjectOf(each) !== "s0");
+      await poll(() => seen.length >= healthy.length, { deadlineMs: 120_000 });
+      assertEquals(Object.groupBy(seen, subjectOf), Object.groupBy(healthy, subjectOf));
+      isBroken = false;
+      await poll(() => seen.length >= PAYLOADS.length, { deadlineMs: 120_000 });
+      assertEquals(Object.groupBy(seen, subjectOf), Object.groupBy(PAYLOADS, subjectOf));
     },
   },
 

@@ -27,8 +27,11 @@ interface View {
   readonly options: StreamGroupOptions;
   /** The subjects that the group must receive. A record without one has the empty subject. */
   readonly wanted: RegExp;
-  /** How its members consume: record by record, in batches, or with the subject as `orderBy`. */
-  readonly mode: "records" | "batches" | "entities";
+  /**
+   * How its members consume: record by record, likewise but without runs, in batches, or with the
+   * subject as `orderBy`.
+   */
+  readonly mode: "records" | "singly" | "batches" | "entities";
   /** The payloads that were applied, by shard and subqueue. */
   readonly applied: Map<string, string[]>;
 }
@@ -62,7 +65,7 @@ function subqueueOf({ options, mode }: View, subject = ""): string {
 /** Whether a view has applied the records `expected` of one subqueue as its group promises. */
 function isComplete({ options, mode }: View, actual: string[], expected: string[]): boolean {
   if (!options.ordered) return new Set(actual).symmetricDifference(new Set(expected)).size === 0;
-  if (options.ordered === true && mode === "records") return `${actual}` === `${expected}`;
+  if (mode === "singly") return `${actual}` === `${expected}`;
   // A run may be repeated. The view then goes back, and from there on it skips nothing.
   let next = 0;
   for (const payload of actual) {
@@ -80,7 +83,7 @@ export class GroupViews {
   readonly #stream: StreamHandle;
   readonly #views = [
     viewOf("ordered", { ordered: true }, /^/),
-    viewOf("both", { ordered: true, subjects: ["eu.>"] }, /^eu\./),
+    viewOf("both", { ordered: true, subjects: ["eu.>"] }, /^eu\./, "singly"),
     viewOf("filtered", { subjects: ["*.*.paid", "us.1"] }, /paid$|^us\.1$/),
     viewOf("shard", { ordered: "shard", subjects: ["*.*"] }, /^\w+\.\d$/),
     viewOf("batches", { ordered: true }, /^/, "batches"),
@@ -227,8 +230,12 @@ export class GroupViews {
     const group = client.stream(VIEWED).group(view.name, view.options);
     const options = { retry: { ...limit, baseMs: 100, maxMs: 400 }, onError() {} };
     if (view.mode === "batches") return group.consumeBatch(apply, { ...options, size: 8 });
-    if (view.mode === "records") {
-      return group.consume((event, context) => apply([event], context), options);
+    if (view.mode !== "entities") {
+      const prefetch = view.mode === "singly" && { prefetch: 0 };
+      return group.consume((event, context) => apply([event], context), {
+        ...options,
+        ...prefetch,
+      });
     }
     const orderBy = ({ subject = "" }: BatchRecord): string => subject;
     return group.consume(async (event, context) => {
