@@ -517,7 +517,12 @@ groupTest("a lost poll gives back its claims, and takes no others", 1, async (wo
 });
 
 /** Applies a backlog of `subjects` after a restart; resolves to how often the log was read. */
-async function rebuild(world: GroupWorld, settings: DeliveryChange, subjects: readonly string[]) {
+async function rebuild(
+  world: GroupWorld,
+  settings: DeliveryChange,
+  subjects: readonly string[],
+  maxRecords = 50,
+) {
   await publish(world, subjects);
   await join(world, settings);
   await world.restart();
@@ -525,7 +530,7 @@ async function rebuild(world: GroupWorld, settings: DeliveryChange, subjects: re
   world.disk.beforeRead = (_, __, length) => bytes += length;
   const applied: number[] = [];
   while (applied.length < subjects.length) {
-    for (const claim of await pollRuns(world, 500, { maxRecords: 50 })) {
+    for (const claim of await pollRuns(world, 500, { maxRecords })) {
       applied.push(claim.offset, ...claim.followers);
       await world.group().ackRun(claim, { rest: claim.followers });
     }
@@ -562,6 +567,11 @@ groupTest("subjects in random order are not read with their pages", 0, async (wo
 groupTest("a backlog of 1,000 subjects is read at most four times", 0, async (world) => {
   const users = await fc.sample(fc.noBias(fc.nat(999)), { numRuns: 20_000, seed: 1 });
   assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`)), 4);
+});
+
+groupTest("subjects that are all claimed at once do not drift apart", 0, async (world) => {
+  const users = await fc.sample(fc.noBias(fc.nat(149)), { numRuns: 30_000, seed: 1 });
+  assertLess(await rebuild(world, ORDERED, users.map((user) => `${LONG}.${user}`), 256), 4);
 });
 
 async function ackAll(world: GroupWorld, claims: readonly Running[]): Promise<number[]> {

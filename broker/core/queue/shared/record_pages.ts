@@ -110,7 +110,8 @@ export class RecordPages {
     // Kept here too, since concurrent readers evict each other's records from the cache.
     let picked: ReadonlyMap<number, LogRecord> = new Map();
     const pick = async (first: number): Promise<RecordPage> => {
-      const offsets = wanted.map(({ offset }) => offset).filter((offset) => offset >= first);
+      const offsets = wanted.map(({ offset }) => offset)
+        .filter((offset) => offset === first || (offset > first && !this.#cached(offset)));
       const records = await this.#log.pick(offsets);
       if (records.length === 0) return await this.at(first);
       picked = new Map(records.map((record) => [record.offset, record]));
