@@ -2,6 +2,7 @@
 // the final runs. Rule: the two stop together, and the failure of one is that of both.
 
 import type { JobEntry } from "@felix/wire";
+import { offeredCommand } from "@felix/wire/internal";
 import type { GroupWorker } from "../groups/worker/worker_types.ts";
 import type { CallOptions } from "../types.ts";
 import type { JobCodec } from "../values/value_types.ts";
@@ -19,6 +20,12 @@ export function linksWithEnd(link: QueueLink): { main: QueueLink; final: QueueLi
   const main = new QueueLink(jobs, { ...scope, enableOnEnd }, codec);
   const final = new QueueLink(jobs, { ...scope, enableOnEnd, group: scope.group + SUFFIX }, codec);
   return { main, final };
+}
+
+/** The command that retries the final run of the job `id`. `final`: the link of the final runs. */
+export function retryCommand(final: QueueLink, id: string): string {
+  const { tenant, group, route: { name, namespace } } = final.scope;
+  return `\`${offeredCommand(["job", "retry", name, id, { group, tenant, namespace }])}\``;
 }
 
 /** Converts the `ending` of a claimed final run. */

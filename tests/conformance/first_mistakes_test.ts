@@ -167,4 +167,15 @@ testsOnOneBroker("first mistakes", { durable: true }, {
     assertMatch(deaths[0]!, /^job "0@12.*" of events is dead after attempt 1: ".*sold out"$/);
     assertMatch(deaths[9]!, /no more are logged/);
   }),
+
+  "a dead final run is not logged as a dead job": withWarnings(async (client, warnings) => {
+    const queue = client.queue("events");
+    await queue.claim({ ended: true, waitMs: 0 });
+    await client.queue("events", { group: "workers.end" }).configure({ attempts: 1 });
+    await using _worker = queue.work(() => 1, { onEnd: () => Promise.reject(new Error("down")) });
+    await queue.add(1, { id: "my job" });
+    const text = await poll(() => warnings.find((text) => text.includes("is dead")));
+    assertMatch(text, /^onEnd of job "my job" of events is dead after attempt 1: ".*down"\. /);
+    assertMatch(text, /run `felix job retry events 'my job' --group workers\.end --tenant /);
+  }),
 });

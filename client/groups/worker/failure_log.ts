@@ -26,6 +26,14 @@ export class FailureLog {
     this.#warn(`${what} is dead after attempt ${attempts}: ${JSON.stringify(reason)}`);
   }
 
+  /** Warns that the final run of the job `what` is dead; `command` would retry that run. */
+  finalRunDied(what: string, attempts: number, reason: string, command: string): void {
+    this.#warn(
+      `onEnd of ${what} is dead after attempt ${attempts}: ${JSON.stringify(reason)}. ` +
+        `To retry onEnd, run ${command}`,
+    );
+  }
+
   /** Warns that `what` keeps failing in an ordered group; `command` would dead-letter it. */
   blocks(what: string, attempts: number, reason: string, command: string): void {
     this.#warn(
