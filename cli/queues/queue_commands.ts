@@ -2,6 +2,7 @@
 
 import { FelixError, NotFoundError } from "@felix/client";
 import type { QueueSettings, ScheduleRule } from "@felix/client";
+import { queueStatus } from "@felix/client/internal";
 import { visible } from "../output/visible_text.ts";
 import { doing, showing } from "../admin/command_forms.ts";
 import { CONSISTENCY, SPREAD, spreadOf } from "../admin/settings.ts";
@@ -36,10 +37,13 @@ const COUNTED = ["waiting", "active", "retrying", "parked", "delayed", "dead"] a
 async function list(call: Call): Promise<void> {
   await using client = await call.connect();
   const listed = await client.queues();
-  const queues = listed.filter(({ error }) => error === undefined).map(({ counts, ...names }) => ({
-    ...names,
+  const readable = listed.filter(({ error }) => error === undefined);
+  const queues = readable.map(({ name, group, counts, heldUntil }) => ({
+    name,
+    group,
     parked: 0,
     ...counts,
+    ...heldUntil && { held_until: isoOf(heldUntil) },
   }));
   const head = ["QUEUE", "GROUP", ...COUNTED.map((state) => state.toUpperCase())];
   const rows = queues.map((each) => [each.name, each.group, ...COUNTED.map((at) => `${each[at]}`)]);
@@ -68,11 +72,12 @@ async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> 
   const settings = await (change === undefined ? queue.settings() : queue.configure(change));
   const { paused, concurrency, keyConcurrency, rate, attempts, resultTtlMs, claims } = settings;
   const { keyRate, backoff } = settings;
-  const { parked = 0, ...counts } = await queue.counts();
+  const { counts: { parked = 0, ...counts }, heldUntil } = await queueStatus(queue);
   const state = {
     ...counts,
     parked,
     paused,
+    held_until: isoOf(heldUntil),
     concurrency,
     key_concurrency: keyConcurrency,
     ...settings.keySlots && { key_slots: settings.keySlots },
@@ -211,7 +216,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
   {
     name: "queue show",
     takes: "QUEUE",
-    summary: "count jobs by state, and show the settings",
+    summary: "count jobs by state, and show the settings and the end of a hold",
     flags: GROUP,
     examples: ["queue show events"],
     run: (call) => show(call),
@@ -280,7 +285,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
   {
     name: "queue resume",
     takes: "QUEUE",
-    summary: "deliver jobs again",
+    summary: "deliver jobs again, after a pause or during a hold",
     flags: GROUP,
     examples: ["queue resume events"],
     run: (call) => show(call, { paused: false }),

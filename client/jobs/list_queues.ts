@@ -12,7 +12,8 @@ import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { CallOptions } from "../types.ts";
-import type { QueueHandle, QueueSummary } from "./queue_types.ts";
+import type { QueueStatus } from "./queue_status.ts";
+import type { QueueSummary } from "./queue_types.ts";
 
 /** Maximum queues whose counts are fetched concurrently. */
 const COUNT_BATCH = 8;
@@ -94,20 +95,16 @@ async function askLeaders(
   return sums.size <= 1;
 }
 
-/** Adds the counts to each name. A queue whose stream was deleted meanwhile is left out. */
+/** Adds counts and hold to each name. A queue whose stream was deleted meanwhile is left out. */
 export async function countQueues(
   names: readonly Listed[],
-  open: (name: QueueEntry) => Pick<QueueHandle, "counts">,
-  options: CallOptions,
+  statusOf: (name: QueueEntry) => Promise<QueueStatus>,
 ): Promise<QueueSummary[]> {
   const summarize = async (entry: Listed): Promise<QueueSummary[]> => {
     if (entry.error !== undefined) return [unreadableQueue(entry, entry.error)];
     try {
-      return [{
-        name: entry.stream,
-        group: entry.group,
-        counts: await open(entry).counts(options),
-      }];
+      const { counts, heldUntil } = await statusOf(entry);
+      return [{ name: entry.stream, group: entry.group, counts, ...heldUntil && { heldUntil } }];
     } catch (error) {
       if (error instanceof NotFoundError) return [];
       throw error;

@@ -151,6 +151,27 @@ Deno.test("finished jobs count in felix_queue_unlimited_bytes only without reten
   }
 });
 
+testWithPermissions("the list and the CLI show until when a queue is held", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const felix = felixAt(broker);
+  const queue = client.queue("wide");
+  await queue.add(1);
+  const settings = await queue.settings();
+  await (await queue.claim())[0]!.fail("429", { delayMs: HOUR_MS, wholeQueue: true });
+  const endsInAnHour = (end: unknown) => Math.abs(Number(end) - Date.now() - HOUR_MS) < 60_000;
+
+  const [held] = await client.queues();
+  assert(endsInAnHour(held!.heldUntil), `${held!.heldUntil}`);
+  assertEquals(held!.counts, { ...NONE, retrying: 1 });
+  assertEquals(await queue.settings(), settings);
+  const shown = JSON.parse(await done(felix, "queue show wide --json"));
+  assert(endsInAnHour(Date.parse(shown.held_until)), shown.held_until);
+
+  assertMatch(await done(felix, "queue resume wide"), /^held_until +-$/m);
+  assertEquals(await client.queues(), [{ name: "wide", group: "workers", counts: held!.counts }]);
+});
+
 testWithPermissions("the CLI lists, drains and promotes jobs, and shows job details", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const felix = felixAt(broker);

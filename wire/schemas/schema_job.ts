@@ -222,6 +222,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("rate_used", U32),
     optional("rate_left_ms", U32),
     optional("throttled_ms", U32),
+    optional("held_ms", U32),
   ),
   message(
     "deno.schedule_put",
