@@ -12,6 +12,7 @@ import { type Scope, ScopeContext, useScope } from "./scope.ts";
 import { allows } from "./session/permissions.ts";
 import type { Session } from "./session/session.ts";
 import { diagnose } from "./ui/diagnosis.ts";
+import { useFocusRecovery } from "./ui/focus.ts";
 import { Badge, Heading } from "./ui/layout.tsx";
 import { type Query, useQuery } from "./ui/query.ts";
 import { Empty, Problem } from "./ui/states.tsx";
@@ -67,6 +68,7 @@ export function Shell(
   useEffect(() => {
     document.title = [route.rest[0], page?.title, "Felix"].filter(Boolean).join(" · ");
   }, [page, route.rest[0]]);
+  useFocusRecovery();
 
   return (
     <ScopeContext.Provider value={scope}>

@@ -7,6 +7,7 @@ import { count } from "../ui/format.ts";
 import { Badge } from "../ui/layout.tsx";
 import { Table } from "../ui/table.tsx";
 import type { RatedGroup } from "./rates.ts";
+import { isStopped, StoppageBadge } from "./stoppage.tsx";
 
 const jobs = (state: keyof JobCounts) => ({ counts }: RatedGroup) =>
   counts ? count(counts[state] ?? 0) : "–";
@@ -17,7 +18,7 @@ export function GroupTable(
   { rows, empty }: { rows: readonly RatedGroup[]; empty: ComponentChildren },
 ): JSX.Element {
   const { link } = useScope();
-  const name = ({ stream, group, follows, isPaused }: RatedGroup) => (
+  const name = ({ stream, group, follows, paused, heldUntil }: RatedGroup) => (
     <>
       <a href={link("queues", stream, group)}>{stream} / {group}</a>
       {follows && (
@@ -26,10 +27,10 @@ export function GroupTable(
           <Badge>Final runs</Badge>
         </>
       )}
-      {isPaused && (
+      {isStopped({ paused, heldUntil }) && (
         <>
           {" "}
-          <Badge tone="warn">Paused</Badge>
+          <StoppageBadge of={{ paused, heldUntil }} />
         </>
       )}
     </>

@@ -1,6 +1,7 @@
 // Consumer groups, summed over their shards. A queue is a stream and one of its groups.
 
 import type { JobCounts, NamespaceView } from "@felix/client";
+import { queueStatus } from "@felix/client/internal";
 import { ifOffered } from "../ui/diagnosis.ts";
 
 /** The final runs of the group `G` are the jobs of the group `G.end`. */
@@ -22,7 +23,9 @@ export interface GroupSummary {
   /** Job counts by state, if they were requested and the brokers support queues. */
   readonly counts?: JobCounts | null;
   /** Whether the queue is paused; known only with `counts`. */
-  readonly isPaused?: boolean;
+  readonly paused?: boolean;
+  /** The end of the queue's hold; known only with `counts`. */
+  readonly heldUntil?: Date | undefined;
 }
 
 /** The groups of a stream, by name. */
@@ -47,18 +50,14 @@ export async function groupsOf(view: NamespaceView, stream: string): Promise<Gro
   });
 }
 
-/** The groups of a stream, with their `counts` and `isPaused`. */
+/** The groups of a stream, with their `counts`, `paused` and `heldUntil`. */
 export async function countedGroupsOf(
   view: NamespaceView,
   stream: string,
 ): Promise<GroupSummary[]> {
   return await Promise.all((await groupsOf(view, stream)).map(async (each) => {
-    const queue = view.queue(stream, { group: each.group });
-    const [counts, settings] = await Promise.all([
-      ifOffered(queue.counts()),
-      ifOffered(queue.settings()),
-    ]);
-    return { ...each, counts, isPaused: settings?.paused ?? false };
+    const status = await ifOffered(queueStatus(view.queue(stream, { group: each.group })));
+    return { ...each, counts: null, ...status };
   }));
 }
 

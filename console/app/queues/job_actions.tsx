@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action, type Field, flag, refuseInput } from "../ui/action.tsx";
 import { isJson, plural } from "../ui/format.ts";
+import { FinalRunsWarning, FinalRunWarning, RunNowEffect } from "./job_effects.tsx";
 import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
 
 /** Batch size for discarding dead jobs. */
@@ -119,13 +120,17 @@ export function Rerun(
       label="Rerun from here"
       needs={queue.needs.manage}
       title={`Rerun ${id} from ${names[0]}?`}
-      effect={`These run again, even if they have succeeded: ${
-        names.join(", ")
-      }. Nothing is undone.`}
+      effect={
+        <>
+          These run again, even if they have succeeded: {names.join(", ")}. Nothing is undone.{" "}
+          <FinalRunWarning queue={queue} job={job} />
+        </>
+      }
       command={() => queue.command("job", "retry", ref, ...names.map((n) => flag("rerun", n)))}
-      run={async () => await (await queue.handle()).job(ref).retry({ rerun: names })
-        ? `Retried ${id}`
-        : `Nothing was changed: ${id} is no longer dead`}
+      run={async () =>
+        await (await queue.handle()).job(ref).retry({ rerun: names })
+          ? `Retried ${id}`
+          : `Nothing was changed: ${id} is no longer dead`}
       onDone={onDone}
     />
   );
@@ -158,7 +163,11 @@ export function JobActions(
           label="Retry"
           needs={queue.needs.manage}
           title={`Retry ${id}?`}
-          effect="It gets all its attempts again."
+          effect={
+            <>
+              It gets all its attempts again. <FinalRunWarning queue={queue} job={job} />
+            </>
+          }
           command={() => queue.command("job", "retry", ref)}
           run={() => change("retry", "Retried")}
           onDone={onDone}
@@ -169,9 +178,7 @@ export function JobActions(
           label="Run now"
           needs={queue.needs.change}
           title={`Run ${id} now?`}
-          effect={job.waitsFor === undefined
-            ? "It is due at once, and runs when a worker is free."
-            : `It is due at once, but runs only after the job ${job.waitsFor} has finished.`}
+          effect={<RunNowEffect queue={queue} job={job} />}
           command={() => queue.command("job", "promote", ref)}
           run={promote}
           onDone={onDone}
@@ -222,7 +229,11 @@ export function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => voi
         label="Retry all"
         needs={queue.needs.manage}
         title="Retry all dead jobs?"
-        effect="Each gets all its attempts again."
+        effect={
+          <>
+            Each gets all its attempts again. <FinalRunsWarning queue={queue} />
+          </>
+        }
         command={() => queue.command("job", "retry", { all: true })}
         run={async () => `Retried ${plural(await (await queue.handle()).retryDead(), "job")}`}
         onDone={onDone}

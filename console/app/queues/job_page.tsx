@@ -16,7 +16,8 @@ import { Children } from "./job_children.tsx";
 import { Output } from "./job_output.tsx";
 import { Timeline, Waits } from "./job_timeline.tsx";
 import { hasEnded, isFinal, type Job, nameOf, type Queue, queueIn, refOf, TONES } from "./queue.ts";
-import { firstStartOf, lastRunMs, waitsOf } from "./timeline.ts";
+import { StoppageNote } from "./stoppage.tsx";
+import { firstStartOf, lastRunMs, pauseOf, waitsOf } from "./timeline.ts";
 
 /** A job; in a group of final runs, its run and the queue that has the job itself. */
 interface Found {
@@ -64,6 +65,7 @@ export function JobPage(
         {offersSend && <SendValue queue={queue} job={found} onDone={query.reload} />}
         {found && <JobActions key={refOf(found)} queue={queue} job={found} onDone={query.reload} />}
       </Heading>
+      {found && awaitsStart(found) && <QueueStoppage queue={queue} />}
       <Loaded query={query}>
         {({ job }) =>
           job === null
@@ -100,6 +102,16 @@ export function JobPage(
   );
 }
 
+function awaitsStart({ state }: Job): boolean {
+  return !hasEnded(state) && state !== "active";
+}
+
+/** Says why the job's queue starts no job, if it is paused or held. */
+function QueueStoppage({ queue }: { queue: Queue }): JSX.Element | null {
+  const { data } = useQuery(queue.status, [], 3000);
+  return data ? <StoppageNote of={data} /> : null;
+}
+
 function Summary(
   { queue, job, followed }: { queue: Queue; job: Job; followed: Queue | undefined },
 ): JSX.Element {
@@ -112,7 +124,7 @@ function Summary(
       <Details
         of={{
           Progress: progress === undefined ? undefined : <Progress value={progress} />,
-          Error: job.error ?? job.resultError,
+          Error: pauseOf(job) ? undefined : job.error ?? job.resultError,
           Job: followed && (
             <a href={followed.link("job", refOf(job))}>{nameOf(job)} in {followed.group}</a>
           ),

@@ -8,10 +8,16 @@ import { Payload } from "../ui/payload.tsx";
 import { usePage } from "../ui/table.tsx";
 import { Rerun, SendValue } from "./job_actions.tsx";
 import { type Job, type Queue, TONES } from "./queue.ts";
-import { barOf, endOf, type Moment, namesFrom, timelineOf, type Waiting } from "./timeline.ts";
+import { barOf, endOf, type Moment, namesFrom, timelineOf, type Wait } from "./timeline.ts";
 
 const PAGE_MOMENTS = 200;
-const WAITS = { wait: "Value", sleep: "Sleep", children: "Children", failed: "Back-off" } as const;
+const WAITS = {
+  wait: "Value",
+  sleep: "Sleep",
+  children: "Children",
+  failed: "Back-off",
+  pause: "Pause",
+} as const;
 
 /** How a moment is drawn. `pending` marks a call that the job waits for. */
 interface Row {
@@ -26,7 +32,7 @@ interface Row {
 interface WaitsProps {
   readonly queue: Queue;
   readonly job: Job;
-  readonly waits: readonly Waiting[];
+  readonly waits: readonly Wait[];
   readonly onDone: () => void;
 }
 
@@ -64,7 +70,7 @@ function callRow(call: JobCall, isPending: boolean): Row {
   }
 }
 
-function rowOf(moment: Exclude<Moment, { kind: "run" }>, job: Job, waits: readonly JobCall[]): Row {
+function rowOf(moment: Exclude<Moment, { kind: "run" }>, job: Job, waits: readonly Wait[]): Row {
   switch (moment.kind) {
     case "added":
       return { label: "Added" };
@@ -73,7 +79,7 @@ function rowOf(moment: Exclude<Moment, { kind: "run" }>, job: Job, waits: readon
       return { label, tone: TONES[job.state], tookMs: between(job.addedAt, moment.at) };
     }
     case "call":
-      return callRow(moment.call, waits.includes(moment.call));
+      return callRow(moment.call, waits.some((wait) => wait === moment.call));
     case "received": {
       const { name, timedOut, value } = moment.call;
       if (timedOut) return { label: "Timed out", tone: "warn", name };
@@ -156,29 +162,31 @@ export function Timeline({ queue, job, waits, onDone }: WaitsProps): JSX.Element
   );
 }
 
-function waitText(call: Waiting): string {
+function waitText(call: Wait): string {
   if (call.kind === "children") return `${count(call.count)} in ${call.queue}`;
   const end = endOf(call);
   if (end === undefined) return "no timeout";
-  const verb = { wait: "times out", sleep: "ends", failed: "runs again" }[call.kind];
+  const verb =
+    { wait: "times out", sleep: "ends", failed: "runs again", pause: "runs again" }[call.kind];
   return `${verb} in ${duration(Math.max(0, +end - Date.now()))}, at ${time(end)}`;
 }
 
 /** What a parked job waits for, in short. */
-export function waitsText(waits: readonly Waiting[]): string {
+export function waitsText(waits: readonly Wait[]): string {
   return waits.map(({ kind, name }) => `${WAITS[kind]}: ${name}`).join(", ") || "–";
 }
 
-/** What a parked job waits for, with a button for each value. */
+/** What a job waits for, with a button for each value. */
 export function Waits({ queue, job, waits, onDone }: WaitsProps): JSX.Element {
   return (
     <Card title="Waiting for">
       <ul class="waits" aria-label="Waiting for">
         {waits.map((call) => (
-          <li key={call.name}>
+          <li key={`${call.kind} ${call.name}`}>
             <Badge tone={call.kind === "failed" ? "warn" : undefined}>{WAITS[call.kind]}</Badge>
             <p>
               <strong>{call.name}</strong> <span class="muted">{waitText(call)}</span>
+              {call.kind === "pause" && <small class="why">{call.why}</small>}
             </p>
             {call.kind === "wait" && (
               <SendValue queue={queue} job={job} name={call.name} onDone={onDone} />

@@ -123,8 +123,8 @@ export function Jobs({ queue, state, added, onChange }: {
     />
   );
   const attempts: Column<Job> = ["Attempts", (job) => job.attempts, "number"];
-  const error: Column<Job> = [
-    "Error",
+  const reason = (title: string): Column<Job> => [
+    title,
     (job) => <div class="clamped">{job.error ?? "–"}</div>,
     "wide",
   ];
@@ -143,8 +143,9 @@ export function Jobs({ queue, state, added, onChange }: {
       "Wakes by",
       (job) => time(job.dueAt),
     ], actions],
-    retrying: [error, attempts, due, actions],
-    dead: [error, attempts, ["Died", (job) => time(job.finishedAt)], actions],
+    // A job in `retryAfter` is retrying without an error.
+    retrying: [reason("Reason"), attempts, due, actions],
+    dead: [reason("Error"), attempts, ["Died", (job) => time(job.finishedAt)], actions],
     completed: [["Result", payload("result"), "wide"], finished],
     cancelled: [finished],
   };
@@ -152,11 +153,7 @@ export function Jobs({ queue, state, added, onChange }: {
     <>
       <Clipped text={nameOf(job)} href={queue.link("job", refOf(job))} />
       {job.name !== undefined && <Clipped text={job.name} />}
-      {job.key !== undefined && (
-        <small>
-          <Clipped text={`key ${job.key}`} />
-        </small>
-      )}
+      {job.key !== undefined && <small class="key clamped" title={job.key}>key {job.key}</small>}
     </>
   );
   const tools = (

@@ -2,8 +2,8 @@
 // application uses.
 
 import type { GroupHandle, JobInfo, QueueHandle } from "@felix/client";
-import type { QueueLink } from "@felix/client/internal";
-import type { OfferedWord } from "@felix/client/internal";
+import { queueStatus } from "@felix/client/internal";
+import type { OfferedWord, QueueLink, QueueStatus } from "@felix/client/internal";
 import { href } from "../route.ts";
 import type { Scope } from "../scope.ts";
 import type { Need } from "../session/permissions.ts";
@@ -37,6 +37,7 @@ export interface Queue {
   readonly group: string;
   readonly handle: () => Promise<QueueHandle<Uint8Array, Uint8Array>>;
   readonly groupHandle: () => Promise<GroupHandle>;
+  readonly status: () => Promise<QueueStatus>;
   /**
    * The permissions needed to add jobs, values and schedules (`add`), to cancel or promote jobs
    * (`change`), and for all other actions (`manage`).
@@ -64,6 +65,7 @@ export function queueIn(
     group,
     handle: async () => (await data()).queue(name, { group, codec: BYTES }),
     groupHandle: async () => (await data()).group(name, group),
+    status: async () => queueStatus((await data()).queue(name, { group })),
     needs: {
       add: [["stream.publish", name]],
       change: [["stream.publish", name], ["group.consume", name, group]],

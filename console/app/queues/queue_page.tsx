@@ -7,9 +7,8 @@ import { Workers } from "../cluster/connections.tsx";
 import { Chart } from "../overview/chart.tsx";
 import { extended, type Point } from "../overview/history.ts";
 import { useScope } from "../scope.ts";
-import { Action } from "../ui/action.tsx";
 import { count } from "../ui/format.ts";
-import { Badge, Heading, Tabs } from "../ui/layout.tsx";
+import { Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { followedGroupOf, groupsOf, lacksGroup } from "./groups.ts";
@@ -21,6 +20,7 @@ import { countCompleted, type Queue, queueIn } from "./queue.ts";
 import { GroupRates } from "./rates.ts";
 import { Schedules } from "./schedules.tsx";
 import { Settings } from "./settings.tsx";
+import { PauseOrResume, StoppageBadge, StoppageNote } from "./stoppage.tsx";
 
 const REFRESH_MS = 3000;
 const STATES = {
@@ -65,9 +65,8 @@ export function QueuePage(
     async () => {
       // The default group needs no creation: it appears with the first job or worker.
       if (group !== "workers" && await lacksGroup(await scope.data(), name, group)) return null;
-      const handle = await queue.handle();
-      const [counts, { paused }] = await Promise.all([handle.counts(), handle.settings()]);
-      return { counts, paused, follows: await followedGroupOf(await scope.data(), name, group) };
+      const status = await queue.status();
+      return { ...status, follows: await followedGroupOf(await scope.data(), name, group) };
     },
     [],
     REFRESH_MS,
@@ -87,30 +86,15 @@ export function QueuePage(
   const current = Object.hasOwn(TABS, tab) && !absent.includes(tab)
     ? tab
     : opening ?? (completed.data ? "completed" : "waiting");
-  const isPaused = state.data?.paused;
-  const [label, verb] = isPaused ? ["Resume", "resume"] as const : ["Pause", "pause"] as const;
   return (
     <>
       <Heading
         title={`${name} / ${group}`}
-        state={isPaused && <Badge tone="warn">Paused</Badge>}
+        state={state.data && <StoppageBadge of={state.data} />}
         parent={{ title: "Queues", href: scope.link("queues") }}
       >
         <FindJob queue={queue} />
-        {state.data && (
-          <Action
-            key={verb}
-            label={label}
-            needs={queue.needs.manage}
-            title={`${label} ${name}?`}
-            effect={isPaused
-              ? "Workers get jobs again."
-              : "Workers get no more jobs. Active jobs finish, and new jobs can still be added."}
-            command={() => queue.command("queue", verb)}
-            run={async () => (await queue.handle())[verb]().then(() => `${label}d ${name}`)}
-            onDone={state.reload}
-          />
-        )}
+        {state.data && <PauseOrResume queue={queue} of={state.data} onDone={state.reload} />}
         {!followed && (
           <AddJob
             queue={queue}
@@ -121,6 +105,7 @@ export function QueuePage(
           />
         )}
       </Heading>
+      {state.data && <StoppageNote of={state.data} />}
       {followed && (
         <p class="muted">
           These are final runs: one call of <code>onEnd</code> for each job of{" "}

@@ -25,6 +25,11 @@ const TIME: Format = {
   field: { ...COUNT.field, hint: "Milliseconds" },
   show: exactDuration,
 };
+/** An empty retention is stored as "no limit". No value restores the default of a new queue. */
+const RETENTION: Format = {
+  ...TIME,
+  field: { ...TIME.field, hint: "Milliseconds; 604800000 is 7 days. Empty: no limit" },
+};
 const RATE = pair(
   "max",
   "perMs",
@@ -56,8 +61,8 @@ const SETTINGS: Readonly<
   resultTtlMs: ["Result lifetime", TIME, "Default: a retention that you set, or an hour."],
   retentionMs: [
     "Retention",
-    TIME,
-    "Finished jobs are removed this long after they were due. Empty: never.",
+    RETENTION,
+    "Finished jobs are removed this long after they were due. A new queue has 7 days.",
   ],
   deadRetentionMs: ["Dead job retention", TIME, "Dead jobs are discarded after this time."],
   claims: ["Claims", ["leader", "durable"], "Durable claims survive a failover. Limits imply it."],
@@ -66,6 +71,10 @@ const SETTINGS: Readonly<
 const NAMES = Object.keys(SETTINGS) as Name[];
 /** A group of final runs has no limits per key, and the retention of its jobs' group. */
 const FINAL_NAMES: readonly Name[] = ["concurrency", "rate", "attempts", "backoff", "claims"];
+
+const EFFECT = "An empty Retention keeps finished jobs for ever, unless the stream or the broker " +
+  "has a retention. Any other empty field restores the default. A lower retention deletes jobs " +
+  "permanently.";
 
 function pair(first: string, second: string, hint: string, show: Format["show"]): Format {
   const parse = (text: string) => {
@@ -95,6 +104,7 @@ export function Settings(
   const shown = (name: Name) => {
     const text = textOf(query.data![name]);
     const [, format] = SETTINGS[name];
+    if (text === "" && format === RETENTION) return "no limit";
     if (text === "") return <span class="muted">default</span>;
     const [first, second] = text.split("/").map(Number);
     return Array.isArray(format) ? text : format.show(first!, second!);
@@ -113,7 +123,7 @@ export function Settings(
             columns={[
               ["Setting", (name) => SETTINGS[name][0]],
               ["Value", shown],
-              ["Meaning", (name) => <span class="muted">{SETTINGS[name][2]}</span>, "wide"],
+              ["Meaning", (name) => <span class="muted">{SETTINGS[name][2]}</span>, "remark"],
             ]}
           />
         )}
@@ -154,7 +164,7 @@ function Edit(
       label="Edit"
       title={`Edit the settings of ${queue.name}`}
       needs={queue.needs.manage}
-      effect="An empty field restores the default. A lower retention deletes jobs permanently."
+      effect={names.includes("retentionMs") ? EFFECT : "An empty field restores the default."}
       isEdit
       fields={fields}
       command={(_, changed) =>

@@ -5,6 +5,18 @@ import type { JobCall, JobFailure, JobInfo } from "@felix/client";
 /** A call at which a job can park. A `failed` step does so for its back-off. */
 export type Waiting = Exclude<JobCall, { kind: "step" }>;
 
+/** The delay that a handler has asked for with `retryAfter`. */
+export interface Pause {
+  readonly kind: "pause";
+  readonly name: "retryAfter";
+  readonly why: string;
+  /** When the job runs again at the latest. */
+  readonly until: Date | undefined;
+}
+
+/** Something that a job waits for. */
+export type Wait = Waiting | Pause;
+
 /** Something that happened to a job. */
 export type Moment =
   & { readonly at: Date }
@@ -83,8 +95,20 @@ function withRuns(moments: readonly Moment[]): Moment[] {
   });
 }
 
-/** The calls that a parked job waits for. */
-export function waitsOf({ state, calls = [] }: JobInfo, nowMs: number): Waiting[] {
+/** The pause that a job is in. The client reports it as an `error` that no attempt has thrown. */
+export function pauseOf({ state, error, errors, dueAt }: JobInfo): Pause | undefined {
+  if (state !== "retrying" && state !== "parked") return undefined;
+  if (!error?.includes("retryAfter") || error === errors?.at(-1)?.message) return undefined;
+  return { kind: "pause", name: "retryAfter", why: error, until: dueAt };
+}
+
+/** What a job waits for: the end of its pause, and the calls at which it is parked. */
+export function waitsOf(job: JobInfo, nowMs: number): Wait[] {
+  const pause = pauseOf(job);
+  return [...pause ? [pause] : [], ...openCallsOf(job, nowMs)];
+}
+
+function openCallsOf({ state, calls = [] }: JobInfo, nowMs: number): Waiting[] {
   if (state !== "parked") return [];
   return calls.filter((call): call is Waiting => {
     if (call.kind === "step") return false;
@@ -140,7 +164,7 @@ export function barOf(
 }
 
 /** When a wait ends at the latest; `undefined` if it has no limit. */
-export function endOf(call: Waiting): Date | undefined {
+export function endOf(call: Wait): Date | undefined {
   if (call.kind === "children") return undefined;
   return call.kind === "failed" ? call.retryAt : call.until;
 }

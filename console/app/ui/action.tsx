@@ -4,7 +4,7 @@
 
 import { InvalidArgumentError } from "@felix/client/errors";
 import type { OfferedWord } from "@felix/client/internal";
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
 import type { Need } from "../session/permissions.ts";
@@ -35,7 +35,7 @@ export interface ActionProps<Name extends string> {
   readonly needs: readonly Need[];
   readonly tone?: "primary" | "danger";
   /** Describes the consequences, in the dialog. */
-  readonly effect?: string;
+  readonly effect?: ComponentChildren;
   readonly fields?: Readonly<Partial<Record<Name, Field>>>;
   /**
    * Whether the fields show stored settings. `run` then sends only the `changed` ones, and is not

@@ -17,7 +17,7 @@ export function Heading({ title, state, parent, children }: {
       <div>
         {parent && <a href={parent.href}>‹ {parent.title}</a>}
         <div class="row">
-          <h1>{title}</h1>
+          <h1 tabIndex={-1}>{title}</h1>
           {state}
         </div>
       </div>

@@ -9,12 +9,13 @@ import { Empty } from "./states.tsx";
 
 /**
  * A table column: its title, a function that renders its cell, and its layout (`wide` takes the
- * free space, `text` wraps).
+ * free space, `text` wraps, `remark` is a wide last column that a phone shows below its row, and
+ * `actions` stays in view while the table scrolls).
  */
 export type Column<Row> = readonly [
   title: string,
   cell: (row: Row) => ComponentChildren,
-  layout?: "number" | "wide" | "text" | "actions",
+  layout?: "number" | "wide" | "text" | "remark" | "actions",
 ];
 
 export interface TableProps<Row> {
