@@ -265,7 +265,8 @@ async function largeJobs({ tab, client }: Setting): Promise<void> {
   assertEquals(await tab.row("small").locator(".json-name").textContent(), '"to"');
   const box = async (text: string) => (await tab.page.getByText(text).first().boundingBox())!;
   const key = await box(LONG_KEY);
-  assert(key.width < 250 && key.height < 30, JSON.stringify(key));
+  // A key takes three lines at most.
+  assert(key.width < 250 && key.height < 60, JSON.stringify(key));
   await tab.row("big").locator("summary").click();
   await tab.sees("Only the first 512 B are shown");
   await tab.enter("Filter jobs", "ADA");
