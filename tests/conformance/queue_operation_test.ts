@@ -318,10 +318,9 @@ testWithPermissions("the CLI prints a job's output", async () => {
   await claim!.complete();
   const items = (await following).trim().split("\n").map((line) => JSON.parse(line).type);
   assertEquals(items, ["chunk", "chunk", "discard", "chunk", "chunk", "end"]);
-  assertEquals(
-    await done(felix, `job output wide ${job.id} --follow`),
-    'Help\nHello\n{"tool":1}\n',
-  );
+  const { out, err } = await felix(`job output wide ${job.id} --follow`);
+  assertEquals(out, 'Help\nHello\n{"tool":1}\n');
+  assertMatch(err, /has discarded output/);
   await (await queue.add(0, { id: "b" })).cancel();
   assertMatch(await fails(felix, 1, "job output wide b --follow"), /was cancelled/);
 });
