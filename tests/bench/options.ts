@@ -6,7 +6,7 @@ import { readCommandLine, type RunOptions } from "./runner.ts";
 /** Maps NAME in `deno task bench NAME` to its module. No name may be a prefix of a row name. */
 export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ...["queue", "copies", "compare", "raft", "peers", "controlplane", "runtimes", "workers"]
-    .concat("everyday", "http", "kafka", "latency", "mirror", "output")
+    .concat("everyday", "http", "kafka", "latency", "mirror", "output", "workflows")
     .map((name) => [name, `${name}/main.ts`] as const),
   ["backup", "backup.ts"],
   ["bullmq", "bullmq.ts"],

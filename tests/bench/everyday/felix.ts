@@ -8,12 +8,17 @@ import { poll } from "../../support/poll.ts";
 import { Child } from "../child.ts";
 import { linesOf, sendLine } from "../worker.ts";
 import {
+  anyOf,
   CACHE_NAMES,
   cacheLoad,
+  CANCELLED_DELAY_MS,
   CONCURRENCY,
   DATA,
   isCacheRow,
+  isLookupRow,
+  JOB_IDS,
   jobLoad,
+  lookupLoad,
   nothing,
   queueNames,
   rateOf,
@@ -96,6 +101,7 @@ export async function startOtherFelix(
 
 async function prepare(client: FelixClient, create: boolean, row: Row): Promise<Load> {
   if (isCacheRow(row)) return await cacheLoad(row, (name) => cacheCalls(client, create, name));
+  if (isLookupRow(row)) return await prepareLookup(client, row);
   if (row.kind === "lock") {
     const cache = client.cache("sessions", { create });
     return { call: (at) => cache.withLock(`lock-${at}`, () => {}), [Symbol.asyncDispose]: nothing };
@@ -106,6 +112,29 @@ async function prepare(client: FelixClient, create: boolean, row: Row): Promise<
     const worker = queues[at]!.work(handler, { concurrency: CONCURRENCY / row.queues });
     return () => worker.stop();
   });
+}
+
+async function prepareLookup(client: FelixClient, row: Row): Promise<Load> {
+  const name = queueNames(row)[0]!;
+  if (row.kind === "last") {
+    const stream = client.stream(name);
+    await stream.publishBatch(JOB_IDS.map(() => DATA.text));
+    return lookupLoad(10, async () => (await stream.read({ last: 10 })).records.length);
+  }
+  const queue = client.queue(name);
+  if (row.kind === "info") {
+    await queue.addMany(JOB_IDS.map((id) => ({ id, data: DATA })));
+    return lookupLoad("waiting", async () => (await queue.job(anyOf(JOB_IDS)).info())?.state);
+  }
+  if (row.kind === "cancel") {
+    return lookupLoad(true, async () => {
+      const id = crypto.randomUUID();
+      await queue.add(DATA, { id, delayMs: CANCELLED_DELAY_MS });
+      return await queue.job(id).cancel();
+    });
+  }
+  const worker = queue.work(() => 1, { concurrency: CONCURRENCY });
+  return lookupLoad(1, async () => await (await queue.add(DATA)).result(), () => worker.stop());
 }
 
 function cacheCalls(client: FelixClient, create: boolean, name: string): CacheCalls {

@@ -143,7 +143,8 @@ for (const setup of SETUPS) {
   const over = await startFelix(resources, setup);
   const [ours, [, overQuic]] = [await over("Felix", "tcp"), await over("QUIC", "quic")];
   // The two clients share the queues, so their workers would take each other's jobs.
-  const quic: System = ["QUIC", async (row) => row.kind === "work" ? null : await overQuic(row)];
+  const hasWorkers = ({ kind }: Row) => kind === "work" || kind === "result";
+  const quic: System = ["QUIC", async (row) => hasWorkers(row) ? null : await overQuic(row)];
   const systems = [
     ours,
     quic,

@@ -1,6 +1,6 @@
 // Redis and Valkey in `bench everyday`, with BullMQ for jobs and an fsync for every write.
 
-import { Queue, Worker } from "bullmq";
+import { Queue, QueueEvents, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import Redlock from "redlock";
 import { provideCertificates } from "../../support/certificates.ts";
@@ -8,16 +8,21 @@ import { poll } from "../../support/poll.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { startRedis } from "../load/peer_servers.ts";
 import {
+  anyOf,
   cacheLoad,
+  CANCELLED_DELAY_MS,
   CONCURRENCY,
   DATA,
   isCacheRow,
+  isLookupRow,
+  JOB_IDS,
   jobLoad,
+  lookupLoad,
   nothing,
   queueNames,
   VALUE,
 } from "./rows.ts";
-import type { CacheCalls, Row, System } from "./rows.ts";
+import type { CacheCalls, Load, Row, System } from "./rows.ts";
 
 async function start(resources: AsyncDisposableStack, program: string, hasTls: boolean) {
   const { path } = resources.use(await temporaryFolder("felix-bench-"));
@@ -50,6 +55,7 @@ export async function oneRedis(
   const { connection } = server;
   return [[hasTls ? "Redis, TLS" : "Redis", async (row) => {
     await connection.flushall();
+    if (isLookupRow(row)) return await prepareLookup(connection, row);
     if (row.kind === "lock") {
       const locks = new Redlock([connection]);
       const call = async (at: number) => await (await locks.lock(`lock-${at}`, 15_000)).unlock();
@@ -59,6 +65,40 @@ export async function oneRedis(
     const queues = queueNames(row).map((name) => new Queue(name, { connection }));
     return jobLoad(row, (at) => queues[at]!.add("job", DATA), workerOn(connection, row));
   }]];
+}
+
+async function prepareLookup(connection: Redis, row: Row): Promise<Load> {
+  const name = queueNames(row)[0]!;
+  if (row.kind === "last") {
+    await Promise.all(JOB_IDS.map(() => connection.xadd(name, "*", "text", DATA.text)));
+    const last = () => connection.xrevrange(name, "+", "-", "COUNT", 10);
+    return lookupLoad(10, async () => (await last()).length);
+  }
+  const queue = new Queue(name, { connection }).setMaxListeners(0);
+  if (row.kind === "info") {
+    await queue.addBulk(JOB_IDS.map((jobId) => ({ name: "job", data: DATA, opts: { jobId } })));
+    return lookupLoad("waiting", async () => {
+      const id = anyOf(JOB_IDS);
+      // Felix's answer has the state and the data, so both are fetched.
+      const [state] = await Promise.all([queue.getJobState(id), queue.getJob(id)]);
+      return state;
+    });
+  }
+  if (row.kind === "cancel") {
+    return lookupLoad(1, async () => {
+      const jobId = crypto.randomUUID();
+      await queue.add("job", DATA, { jobId, delay: CANCELLED_DELAY_MS });
+      return await queue.remove(jobId);
+    });
+  }
+  const worker = new Worker(name, () => Promise.resolve(1), {
+    connection,
+    concurrency: CONCURRENCY,
+  });
+  const events = new QueueEvents(name, { connection }).setMaxListeners(0);
+  await events.waitUntilReady();
+  const result = async () => await (await queue.add("job", DATA)).waitUntilFinished(events);
+  return lookupLoad(1, result, () => Promise.all([worker.close(), events.close()]));
 }
 
 /** One Redis as it is usually run for a cache: without a file. */

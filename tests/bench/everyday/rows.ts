@@ -1,5 +1,6 @@
 // The rows of `bench everyday`, and how the callers of one row are timed.
 
+import { assertStrictEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 
 /** The servers of a row: one broker without storage, one with storage, or three servers. */
@@ -12,11 +13,17 @@ export type Setup = typeof SETUPS[number];
  */
 const CACHE_KINDS = ["get", "put", "getthree", "putttl", "app"] as const;
 
+/**
+ * `info` reads a job by its id, `cancel` adds a delayed job and cancels it by its id, `result` adds
+ * a job and waits for its result, and `last` reads the last ten records of a stream.
+ */
+const LOOKUP_KINDS = ["info", "cancel", "result", "last"] as const;
+
 export interface Row {
   readonly name: string;
   readonly setup: Setup;
   /** The operation measured. With `work`, workers also drain the queues, and handled jobs count. */
-  readonly kind: "add" | "work" | "lock" | typeof CACHE_KINDS[number];
+  readonly kind: "add" | "work" | "lock" | typeof CACHE_KINDS[number] | typeof LOOKUP_KINDS[number];
   readonly callers: number;
   readonly queues: number;
 }
@@ -52,6 +59,10 @@ export const ROWS: readonly Row[] = ([
   ["one", "put", 32, 0],
   ["one", "app", 32, 0],
   ["one", "lock", 32, 0],
+  ["one", "info", 32, 1],
+  ["one", "cancel", 32, 1],
+  ["one", "result", 32, 1],
+  ["one", "last", 32, 1],
   ["three", "add", 64, 1],
   ["three", "add", 64, 16],
   ["three", "add", 64, 64],
@@ -88,6 +99,26 @@ export function isCacheRow({ kind }: Row): boolean {
   return CACHE_KINDS.some((each) => each === kind);
 }
 
+export function isLookupRow({ kind }: Row): boolean {
+  return LOOKUP_KINDS.some((each) => each === kind);
+}
+
+/** The jobs that `info` finds. The stream of `last` has as many records. */
+export const JOB_IDS = Array.from({ length: 1000 }, (_, at) => `job-${at}`);
+export const CANCELLED_DELAY_MS = 3_600_000;
+
+/** Builds a workload that fails unless each call resolves to `expected`. */
+export function lookupLoad(
+  expected: unknown,
+  lookUp: () => Promise<unknown>,
+  stop: () => Promise<unknown> = nothing,
+): Load {
+  return {
+    call: async () => assertStrictEquals(await lookUp(), expected),
+    [Symbol.asyncDispose]: async () => void await stop(),
+  };
+}
+
 /** Builds the workload of a cache row, and stores the values that it reads. */
 export async function cacheLoad({ kind }: Row, open: (name: string) => CacheCalls): Promise<Load> {
   const loadOf = (call: Load["call"]): Load => ({ call, [Symbol.asyncDispose]: nothing });
@@ -108,7 +139,7 @@ export async function cacheLoad({ kind }: Row, open: (name: string) => CacheCall
   return loadOf(() => cache.get("key"));
 }
 
-function anyOf<Item>(items: readonly Item[]): Item {
+export function anyOf<Item>(items: readonly Item[]): Item {
   return items[Math.floor(Math.random() * items.length)]!;
 }
 

@@ -149,7 +149,14 @@ export async function felix(setup: Setup): Promise<System> {
   const consume = async (name: string, settings: object): Promise<void> => {
     const all = Promise.withResolvers<void>();
     let left = count;
-    const member = stream.group(name, settings).consume(() => {
+    const newest = new Map<string | undefined, bigint>();
+    const member = stream.group(name, settings).consume(({ subject, offset }) => {
+      if (row.ordered === true) {
+        if (offset <= (newest.get(subject) ?? -1n)) {
+          all.reject(new Error(`${offset} is out of order`));
+        }
+        newest.set(subject, offset);
+      }
       if (--left === 0) all.resolve();
     });
     await Promise.race([all.promise, member.done]);
