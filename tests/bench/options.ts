@@ -5,8 +5,7 @@ import { readCommandLine, type RunOptions } from "./runner.ts";
 
 /** Maps NAME in `deno task bench NAME` to its module. No name may be a prefix of a row name. */
 export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
-  ...["queue", "copies", "compare", "raft", "peers", "controlplane", "runtimes", "workers"]
-    .concat("everyday", "http", "kafka", "latency", "mirror", "output", "workflows")
+  ...["queue", "copies", "compare", "everyday", "http", "kafka", "mirror", "output", "workflows"]
     .map((name) => [name, `${name}/main.ts`] as const),
   ["backup", "backup.ts"],
   ["bullmq", "bullmq.ts"],
@@ -15,12 +14,9 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["views", "subjects/views.ts"],
   ["compaction", "compaction.ts"],
   ["event-sources", "http/event_sources.ts"],
-  ["distance", "distance/main.ts"],
   ["erasure", "erasure.ts"],
   ["eviction", "eviction.ts"],
   ["memory-limit", "memory_limit.ts"],
-  ["growth", "growth.ts"],
-  ["sockets", "sockets/main.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["idle-queues", "queue/idle_queues.ts"],
   ["cache-memory", "../cluster/cache_memory.ts"],

@@ -40,7 +40,7 @@ export class NotInstalled extends Error {
 /**
  * Broker settings that apply backpressure instead of dropping records (spec/operations.md §14.1).
  */
-export const LOSSLESS: Readonly<Record<string, string>> = {
+const LOSSLESS: Readonly<Record<string, string>> = {
   FELIX_PUB_INGRESS_WAIT: "true",
   FELIX_SUB_QUEUE_POLICY: "block",
   FELIX_SUBSCRIBER_QUEUE_CAPACITY: "4096",

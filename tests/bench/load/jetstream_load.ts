@@ -12,7 +12,7 @@ import { keepInFlight, recordsInFlight, runAcked, runPeer, times } from "./in_fl
 
 const STREAM = "bench";
 export const SUBJECT = "bench.records";
-export const PULL_RECORDS = 4096;
+const PULL_RECORDS = 4096;
 
 async function replay(client: JetStreamClient, cell: ReplayCell): Promise<LoadResult> {
   const started = performance.now();

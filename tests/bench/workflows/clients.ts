@@ -10,7 +10,7 @@ import { createRequire } from "node:module";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { poll } from "../../support/poll.ts";
-import { type Input, ROWS, workflow } from "./rows.ts";
+import { type Input, queueOf, WORKER_COUNTS, workflow } from "./rows.ts";
 
 /** The peers' npm packages, which the repository's locks do not hold. */
 export const PACKAGES = new URL("../../../.peers/workflows/node_modules/", import.meta.url);
@@ -28,9 +28,9 @@ export type Start = (input: Input, workers: number) => Promise<Started>;
 async function felix(options: ConnectOptions): Promise<Start> {
   const { connect }: typeof import("@felix/client") = await import(CLIENT.href);
   const queues = new Map<number, QueueHandle<Input>>();
-  for (const workers of new Set(ROWS.map((row) => row.workers))) {
+  for (const workers of WORKER_COUNTS) {
     for (let count = 0; count < workers; count++) {
-      const queue = (await connect(options)).queue<Input>(`flows${workers}`, { create: true });
+      const queue = (await connect(options)).queue<Input>(queueOf(workers));
       queues.set(workers, queue);
       queue.work((job) =>
         workflow({

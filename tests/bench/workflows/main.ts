@@ -17,7 +17,7 @@ import { findPostgres, startPostgres } from "../queue/postgres_server.ts";
 import { readCommandLine, runBenchmark, table, Turns } from "../runner.ts";
 import { median } from "../statistics.ts";
 import { type CLIENTS, PACKAGES } from "./clients.ts";
-import { ROWS } from "./rows.ts";
+import { queueOf, ROWS, WORKER_COUNTS } from "./rows.ts";
 
 /** Starts a server. Resolves to the argument of its client, or to `null` if it is not installed. */
 type StartServer = (resources: AsyncDisposableStack) => Promise<object | null>;
@@ -25,7 +25,9 @@ type StartServer = (resources: AsyncDisposableStack) => Promise<object | null>;
 const SERVERS: Record<keyof typeof CLIENTS, StartServer> = {
   async Felix(resources) {
     await run(REPOSITORY_ROOT.pathname, "deno task package --bundles");
-    const broker = resources.use(await DevBroker.start({ durable: true }));
+    const streams = WORKER_COUNTS.map((workers) => ({ name: queueOf(workers), durable: true }));
+    const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+    const broker = resources.use(await DevBroker.start({ durable: true, catalog }));
     return { ...optionsFor(broker), transport: "tcp", requestTimeoutMs: 120_000 };
   },
   async Restate(resources) {

@@ -25,6 +25,10 @@ export const ROWS: readonly Row[] = [
   { name: "signal", kind: "signal", length: 1, callers: 1, workers: 1 },
 ];
 
+/** Felix has one queue for each number of workers. */
+export const WORKER_COUNTS = [...new Set(ROWS.map((row) => row.workers))];
+export const queueOf = (workers: number) => `flows${workers}`;
+
 export interface Input extends Pick<Row, "kind" | "length"> {
   /** The key in `conversations`, if the workflow waits for values. */
   readonly id?: string;
