@@ -43,13 +43,12 @@ function ingest(
   stream: StreamHandle,
   cell: IngestCell | ReplayCell,
   records: number,
-  key?: string,
 ): Promise<LoadResult> {
   const payloads = Array.from({ length: cell.batch }, () => new Uint8Array(cell.payloadBytes));
   return keepInFlight(
     batchesInFlight(cell),
     times(records / cell.batch),
-    () => stream.publishBatch(payloads, { ack: "perBatch", ...(key === undefined ? {} : { key }) }),
+    () => stream.publishBatch(payloads, { ack: "perBatch" }),
   );
 }
 
@@ -119,10 +118,10 @@ async function prepare(cell: Cell, target: Target): Promise<PreparedLoad> {
     return { run: () => replay(stream, cell.records), finish };
   }
   if (cell.kind === "ingest") {
-    await ingest(stream, cell, cell.batch * 64, target.key);
+    await ingest(stream, cell, cell.batch * 64);
     return {
       run: async () => {
-        const result = await ingest(stream, cell, cell.records, target.key);
+        const result = await ingest(stream, cell, cell.records);
         const { completed, expected } = result;
         return {
           ...result,

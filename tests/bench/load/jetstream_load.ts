@@ -34,7 +34,7 @@ export async function makeStream(
 }
 
 /** Publishes an atomic batch: the server stores all records or none, and sends one ack. */
-export async function publishBatch(
+async function publishBatch(
   client: JetStreamClient,
   payload: Uint8Array,
   records: number,

@@ -1,5 +1,5 @@
 // The clients and workers of `bench workflows`, for Node. Each peer has its fastest durable mode:
-// Restate a plain service over keep-alive HTTP, and DBOS no queue, so that the caller runs the work.
+// Restate a plain service over keep-alive HTTP, and DBOS no queue, so that its caller runs it.
 // deno-lint-ignore-file no-explicit-any -- the peers' libraries are loaded without their types
 
 import type { ConnectOptions, QueueHandle } from "@felix/client";
