@@ -21,12 +21,6 @@ import { prepareSpread } from "./spread_load.ts";
 
 /** A client for the development broker, or for a cluster. */
 export async function connectFelix(target: Target): Promise<FelixClient> {
-  if (target.credentials !== undefined) {
-    return await connect({
-      credentials: target.credentials,
-      congestionControl: TEST_CONGESTION_CONTROL,
-    });
-  }
   return await connect({
     addresses: `${target.hostname}:${target.port}`,
     tenant: target.tenant ?? NAMES.tenant,
