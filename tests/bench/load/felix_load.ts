@@ -21,12 +21,6 @@ import { prepareSpread } from "./spread_load.ts";
 
 /** A client for the development broker, or for a cluster. */
 export async function connectFelix(target: Target): Promise<FelixClient> {
-  if (target.credentials !== undefined) {
-    return await connect({
-      credentials: target.credentials,
-      congestionControl: TEST_CONGESTION_CONTROL,
-    });
-  }
   return await connect({
     addresses: `${target.hostname}:${target.port}`,
     tenant: target.tenant ?? NAMES.tenant,
@@ -43,13 +37,12 @@ function ingest(
   stream: StreamHandle,
   cell: IngestCell | ReplayCell,
   records: number,
-  key?: string,
 ): Promise<LoadResult> {
   const payloads = Array.from({ length: cell.batch }, () => new Uint8Array(cell.payloadBytes));
   return keepInFlight(
     batchesInFlight(cell),
     times(records / cell.batch),
-    () => stream.publishBatch(payloads, { ack: "perBatch", ...(key === undefined ? {} : { key }) }),
+    () => stream.publishBatch(payloads, { ack: "perBatch" }),
   );
 }
 
@@ -119,10 +112,10 @@ async function prepare(cell: Cell, target: Target): Promise<PreparedLoad> {
     return { run: () => replay(stream, cell.records), finish };
   }
   if (cell.kind === "ingest") {
-    await ingest(stream, cell, cell.batch * 64, target.key);
+    await ingest(stream, cell, cell.batch * 64);
     return {
       run: async () => {
-        const result = await ingest(stream, cell, cell.records, target.key);
+        const result = await ingest(stream, cell, cell.records);
         const { completed, expected } = result;
         return {
           ...result,

@@ -12,7 +12,7 @@ import { keepInFlight, recordsInFlight, runAcked, runPeer, times } from "./in_fl
 
 const STREAM = "bench";
 export const SUBJECT = "bench.records";
-export const PULL_RECORDS = 4096;
+const PULL_RECORDS = 4096;
 
 async function replay(client: JetStreamClient, cell: ReplayCell): Promise<LoadResult> {
   const started = performance.now();
@@ -34,7 +34,7 @@ export async function makeStream(
 }
 
 /** Publishes an atomic batch: the server stores all records or none, and sends one ack. */
-export async function publishBatch(
+async function publishBatch(
   client: JetStreamClient,
   payload: Uint8Array,
   records: number,
