@@ -1,5 +1,5 @@
-// Real Socket.IO servers and clients in this process. The libraries
-// are installed into `.peers/`, so that the repository's lock holds none of them.
+// Real Socket.IO servers and clients in this process. The libraries are installed into `.peers/`,
+// so that the repository's lock holds none of them.
 // deno-lint-ignore-file no-explicit-any -- the libraries are loaded without their types
 
 import type { FelixClient } from "@felix/client";
