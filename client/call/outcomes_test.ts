@@ -144,7 +144,9 @@ const WITHOUT_REQUEST: Record<keyof Handles, string> = {
   producer: "resolve close newId stop end",
   group: "pollAs claimed claimOf consume consumeBatch startWorker",
   claim: "header traced text json complete fail ackInBatch release hold",
-  queue: "request work workBatch claimed link childJobs job retryDead runSchedule ensureRetention",
+  queue:
+    "request work workBatch claimed link childJobs job retryDead runSchedule ensureRetention " +
+    "status",
   job: "follow result retry census findOutput",
 };
 
