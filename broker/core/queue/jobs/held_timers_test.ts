@@ -1,6 +1,7 @@
 // Tests timers that wait for the previous job with their id, in simulated time (spec/jobs.md §3).
 
 import { assertEquals, assertRejects } from "@std/assert";
+import { PREFIX } from "../journal/job_format.ts";
 import { Version, VERSION_KEY } from "../journal/journal_format.ts";
 import { GroupRefused } from "../shared/group_refused.ts";
 import { GroupWorld, type GroupWorldOptions } from "../testing/group_fixture.ts";
@@ -131,6 +132,19 @@ test("a power loss does not reopen a job once the next one has fired", async (wo
   await world.crash();
   assertEquals(await world.poll(2), "1=second#1");
 }, { ackFsync: "periodic" });
+
+test("a timer is listed while a new leader finds out that it has to wait", async (world) => {
+  await change(world, "third", { dueMs: world.wallMs + 1000 });
+  await world.restart();
+  const { jobs, queries } = world.groups;
+  const pause = Promise.withResolvers<void>();
+  const locked = jobs.ledger.locks.run([PREFIX.id + ID.id], () => pause.promise);
+  await world.time.pass(2000);
+  const listing = queries.list(world.group(), "delayed", undefined);
+  pause.resolve();
+  await locked;
+  assertEquals((await listing).items.map(({ id }) => id), [ID.id]);
+});
 
 Deno.test("a group without keep is refused a job that waits", async () => {
   const world = await GroupWorld.open();
