@@ -1,4 +1,4 @@
-// Generates docs/commands.md from the command table, so that the two cannot diverge. A test
+// Generates docs/reference/commands.md from the command table, so that the two agree. A test
 // compares them; with `FELIX_REGENERATE_DOCS=1` it rewrites the page.
 
 import type { Command } from "./command.ts";

@@ -25,7 +25,8 @@ Usage: felix-broker [options]
   --version         print the version, and exit
   --help            print this help, and exit
 
-Precedence: command line, environment, file, default. docs/configuration.md lists all settings.
+Precedence: command line, environment, file, default.
+docs/reference/configuration.md lists all settings.
 `;
 
 const OPTIONS = {

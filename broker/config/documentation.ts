@@ -1,4 +1,4 @@
-// Generates docs/configuration.md from the settings tables, so that it cannot drift from the code.
+// Generates docs/reference/configuration.md from the settings tables, so that the two agree.
 // A test compares the two; with `FELIX_REGENERATE_DOCS=1` it rewrites the page.
 
 import { TEST_ONLY_NAMES } from "@felix/service";
@@ -59,10 +59,10 @@ logged. After a restart, or when an entry is listed again, another shard count o
 accepted unless it would hide something: a cache's entries, a shard of a stream that has records,
 commits, or records and jobs with a key or an id. Otherwise the stream or cache is not served, and
 the log and its clients get the cause; set the earlier values again. To discard the data instead,
-stop the broker and delete its [shard directories](../spec/storage.md#2-directory-tree).
+stop the broker and delete its [shard directories](../../spec/storage.md#2-directory-tree).
 `;
 
-/** Returns the Markdown text of docs/configuration.md. */
+/** Returns the Markdown text of docs/reference/configuration.md. */
 export function configurationPage(): string {
   const sections = SECTIONS.map(([title, settings]) =>
     `## ${title}\n\n| Variable | Key | Value | Default | Meaning |\n|---|---|---|---|---|\n` +

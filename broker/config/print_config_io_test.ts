@@ -1,4 +1,4 @@
-// The output of `--print-config`, and that docs/configuration.md matches the settings tables.
+// The output of `--print-config`, and that its reference page matches the settings tables.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { namesOf } from "@felix/service";
@@ -68,7 +68,7 @@ Deno.test("only a URL's credentials are redacted", () => {
 
 /** The generated files and their expected contents. */
 const GENERATED: readonly [string, string][] = [
-  ["docs/configuration.md", configurationPage()],
+  ["docs/reference/configuration.md", configurationPage()],
   [
     "service/settings/broker_names.json",
     `${JSON.stringify(SETTINGS.all.flatMap(namesOf).sort(), null, 2)}\n`,

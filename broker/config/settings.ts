@@ -29,7 +29,7 @@ export interface InternalSettings
 /** The settings of the Kafka listener, which is off while `listen` is `null`. */
 export type KafkaSettings = Values<typeof KAFKA_SETTINGS>;
 
-/** All settings of a broker process; docs/configuration.md describes each. */
+/** All settings of a broker process; docs/reference/configuration.md describes each. */
 export interface BrokerSettings
   extends
     Omit<Values<typeof LISTENER_SETTINGS>, "quicListener" | "metricsTokenOnLoopback">,

@@ -84,7 +84,7 @@ export const LISTENER_SETTINGS = {
   }),
   httpApi: setting("FELIX_HTTP_API", BOOLEAN, "true", {
     key: "web.http_api",
-    summary: "Serve the [HTTP API](http.md) below `/v1/` on the TCP port.",
+    summary: "Serve the [HTTP API](../http.md) below `/v1/` on the TCP port.",
   }),
   webOrigins: setting("FELIX_WEB_ORIGINS", ORIGINS, null, {
     key: "web.origins",
@@ -145,7 +145,8 @@ export const LISTENER_SETTINGS = {
       "while `FELIX_DEV_FILE` is set.",
   }),
   metricsTokenOnLoopback: setting("FELIX_METRICS_TOKEN_ON_LOOPBACK", BOOLEAN, "false", {
-    summary: "Require a token for [metrics with names](metrics.md#scrape-with-prometheus) even " +
+    summary:
+      "Require a token for [metrics with names](../metrics.md#scrape-with-prometheus) even " +
       "if the broker listens only on loopback, as behind a proxy. `felix server` sets it.",
   }),
   quicCongestionControl: setting("FELIX_QUIC_CONGESTION_CONTROL", choice("cubic", "bbr"), "cubic", {

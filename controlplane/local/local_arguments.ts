@@ -36,7 +36,8 @@ FELIX_RAFT_TLS_CERT, _KEY and _CA:
       --node-id $n --data-dir .felix/member-$n --cluster-id trial --initial-cluster-state new &
   done
 
-docs/cluster-manual.md shows how brokers join it, and controlplane/README.md lists all settings.
+docs/cluster-manual.md shows how brokers join it.
+docs/reference/control-plane.md lists all settings.
 `;
 
 export type Command =

@@ -86,22 +86,22 @@ Deno.test("the check for unknown variables accepts every control plane setting",
   ]);
 });
 
-Deno.test("the README's settings match the settings table", async () => {
-  const path = new URL("../README.md", import.meta.url);
-  const readme = await Deno.readTextFile(path);
+Deno.test("the reference's settings match the settings table", async () => {
+  const path = new URL("../../docs/reference/control-plane.md", import.meta.url);
+  const page = await Deno.readTextFile(path);
   const rows = SETTINGS.all.map(({ name, key, default: byDefault, summary }) => {
     const cells = [name, key, byDefault].map((cell) => cell ? `\`${cell}\`` : "");
     return `| ${[...cells, summary].join(" | ")} |\n`;
   });
   const listed = /(?:^\| `FELIX_.*\n)+/m;
   if (Deno.env.get("FELIX_REGENERATE_DOCS") === "1") {
-    await Deno.writeTextFile(path, readme.replace(listed, () => rows.join("")));
+    await Deno.writeTextFile(path, page.replace(listed, () => rows.join("")));
   }
   const narrow = (text: string) => text.replace(/ +/g, " ");
   assertEquals(
     narrow(listed.exec(await Deno.readTextFile(path))![0]),
     narrow(rows.join("")),
-    "stale: run it with FELIX_REGENERATE_DOCS=1, then `deno fmt`",
+    "stale: run it with FELIX_REGENERATE_DOCS=1",
   );
 });
 

@@ -2,23 +2,23 @@
 // leads to a file of the package; a link to any other file of the repository becomes plain text,
 // and images are left out.
 
-import { join } from "@std/path";
+import { dirname, join } from "@std/path";
 import { posix } from "node:path";
 
 const IMAGE = /!\[[^\][]*\]\((?![a-z]+:)[^)\s]+\)\n*/g;
 const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 
+/** The pages of the reference that no type declaration replaces. */
+const SERVER_REFERENCE = ["commands", "configuration", "control-plane"]
+  .map((name) => `reference/${name}`);
+
 /** The pages on the servers, the CLI and other protocols, which the client package omits. */
 export const SERVER_PAGES: readonly string[] = [
-  "architecture",
   "backup",
   "certificates",
   "cluster",
   "cluster-manual",
-  "commands",
-  "configuration",
   "console",
-  "dependencies",
   "deployment",
   "http",
   "kafka",
@@ -28,6 +28,7 @@ export const SERVER_PAGES: readonly string[] = [
   "performance",
   "production",
   "quotas",
+  ...SERVER_REFERENCE,
   "sizing",
   "standalone",
 ].map((name) => `${name}.md`);
@@ -40,14 +41,15 @@ export async function writeGuides(
   leftOut: readonly string[] = [],
 ): Promise<void> {
   const shipped = new Map([[readme, "README.md"]]);
-  for await (const { name } of Deno.readDir(join(root, "docs"))) {
+  const guides = await Array.fromAsync(Deno.readDir(join(root, "docs")), ({ name }) => name);
+  for (const name of [...guides, ...SERVER_REFERENCE.map((name) => `${name}.md`)]) {
     if (name.endsWith(".md") && !leftOut.includes(name)) {
       shipped.set(`docs/${name}`, `docs/${name}`);
     }
   }
-  await Deno.mkdir(join(folder, "docs"), { recursive: true });
   for (const [source, target] of shipped) {
     const page = await Deno.readTextFile(join(root, source));
+    await Deno.mkdir(dirname(join(folder, target)), { recursive: true });
     await Deno.writeTextFile(join(folder, target), unpadTables(relink(page, source, shipped)));
   }
 }

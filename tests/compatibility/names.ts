@@ -8,7 +8,11 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 /** Details by name: a variable's file key, a command's flags or a metric's type. */
 export type Names = Map<string, Set<string>>;
 
-const PAGES = ["docs/configuration.md", "docs/commands.md", "controlplane/README.md"];
+const PAGES = [
+  "docs/reference/configuration.md",
+  "docs/reference/commands.md",
+  "docs/reference/control-plane.md",
+];
 const PROGRAMS = ["broker/main.ts", "broker/dev/dev.ts", "controlplane/main.ts"];
 
 export async function todaysNames(): Promise<Names> {
@@ -47,7 +51,7 @@ function clientVariables(): string[] {
 }
 
 async function commands(): Promise<[string, string[]][]> {
-  const page = await Deno.readTextFile(new URL("docs/commands.md", REPOSITORY_ROOT));
+  const page = await Deno.readTextFile(new URL("docs/reference/commands.md", REPOSITORY_ROOT));
   const [general, ...sections] = page.split(/^\*\*`/m);
   return [
     ["felix", flagsIn(general!)],

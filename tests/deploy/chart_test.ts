@@ -57,7 +57,11 @@ testWith("helm", "the chart has three of each server, with settings that they kn
     ...Array(5).fill("Service"),
     ...["StatefulSet", "StatefulSet"],
   ]);
-  const pages = ["docs/configuration.md", "controlplane/README.md", "raft/README.md"];
+  const pages = [
+    "docs/reference/configuration.md",
+    "docs/reference/control-plane.md",
+    "raft/README.md",
+  ];
   const known = pages.map((path) => Deno.readTextFileSync(new URL(path, REPOSITORY_ROOT))).join();
   const broker = variables(resources, "felix-broker");
   const controlPlane = variables(resources, "felix-controlplane");

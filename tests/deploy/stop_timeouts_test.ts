@@ -13,7 +13,7 @@ const WAITS: readonly (readonly [path: string, seconds: RegExp])[] = [
 Deno.test("stop timeouts exceed the servers' drain time by ten seconds", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   // The control plane of `felix server` takes longest to stop, because of its pre-drain delay.
-  const page = await read("controlplane/README.md");
+  const page = await read("docs/reference/control-plane.md");
   const budget = ["PREDRAIN_MS", "DRAIN_TIMEOUT_MS"].map((name) =>
     Number(new RegExp(`FELIX_SHUTDOWN_${name}\`[^\\d]+(\\d+)\``).exec(page)![1])
   );
@@ -27,7 +27,7 @@ Deno.test("stop timeouts exceed the servers' drain time by ten seconds", async (
 Deno.test("the stop timeout of `felix server` covers both drains plus ten seconds", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   let seconds = 10;
-  for (const page of ["docs/configuration.md", "controlplane/README.md"]) {
+  for (const page of ["docs/reference/configuration.md", "docs/reference/control-plane.md"]) {
     seconds += Number(/FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS` +\|.*?`(\d+)`/.exec(await read(page))![1]) /
       1000;
   }

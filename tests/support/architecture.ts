@@ -1,4 +1,4 @@
-// The allowed dependencies between packages (docs/architecture.md, "Packages"), and a pure check of
+// The allowed dependencies between packages (architecture.md, "Packages"), and a pure check of
 // every file against them.
 
 import { importCircles, resolveRelative } from "./source/import_circles.ts";

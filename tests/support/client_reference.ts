@@ -6,7 +6,11 @@ import { REPOSITORY_ROOT } from "./repository.ts";
 
 const ROOT = REPOSITORY_ROOT.pathname;
 const NOTE = "This page is generated from the doc comments, which your editor also shows.";
-const RULES = "[Exact rules](../rules.md) has the rare cases that span several methods.";
+const SERVERS = `## The servers and the command
+
+- [Commands](commands.md)
+- [Settings of a broker](configuration.md)
+- [Settings of the control plane](control-plane.md)`;
 
 /** A page's file, title and guide, and a pattern for `SOURCE NAME`. The first match counts. */
 const TOPICS: readonly (readonly [page: string, title: string, guide: string, RegExp])[] = [
@@ -55,7 +59,7 @@ export function referencePages(): Map<string, string> {
     return TOPICS.find(([, , , pattern]) => pattern.test(`${source} ${name}`))![0];
   });
   const list = TOPICS.map(([page, title]) => `- [${title}](${page}.md)\n`).sort().join("");
-  const pages = new Map([["README.md", `# Reference for the client\n\n${list}\n${RULES}\n`]]);
+  const pages = new Map([["README.md", `# Reference\n\n## The client\n\n${list}\n${SERVERS}\n`]]);
   for (const [page, title, guide] of TOPICS) {
     const rank = ({ name }: Exported) => `${MAIN.test(name) ? 0 : 1}${name.toLowerCase()}`;
     const symbols = byPage.get(page)!.sort((one, other) => rank(one) < rank(other) ? -1 : 1);

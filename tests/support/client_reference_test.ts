@@ -5,6 +5,7 @@ import { referencePages } from "./client_reference.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 
 const FOLDER = new URL("docs/reference/", REPOSITORY_ROOT);
+const OTHER_PAGES = ["commands.md", "configuration.md", "control-plane.md"];
 
 Deno.test("docs/reference matches the client's doc comments", () => {
   const pages = referencePages();
@@ -15,7 +16,7 @@ Deno.test("docs/reference matches the client's doc comments", () => {
     assert(Deno.readTextFileSync(path) === text, advice);
   }
   const files = Array.from(Deno.readDirSync(FOLDER), ({ name }) => name);
-  assertEquals(files.sort(), [...pages.keys()].sort());
+  assertEquals(files.sort(), [...pages.keys(), ...OTHER_PAGES].sort());
 });
 
 Deno.test("docs/reference has every method that `deno doc` finds", async () => {

@@ -86,13 +86,35 @@ Deno.test("every suite that the documents name exists", async () => {
   assertEquals(unknown, []);
 });
 
-Deno.test("docs/dependencies.md names every dependency with its version", async () => {
+Deno.test("dependencies.md names every dependency with its version", async () => {
   const { imports } = await manifest();
-  const text = await Deno.readTextFile(new URL("docs/dependencies.md", REPOSITORY_ROOT));
+  const text = await Deno.readTextFile(new URL("dependencies.md", REPOSITORY_ROOT));
   const missing = Object.entries(imports).filter(([name, target]) => {
     const parent = name.replace(/^(@[^/]+\/[^/]+|[^@/][^/]*)\/.*$/, "$1");
     const version = /^npm:(?:@[^/]+\/)?[^@]+@([\d.]+)/.exec(target)?.[1] ?? "";
     return !text.includes(`\`${parent}\``) || !text.includes(version);
   });
   assertEquals(missing, []);
+});
+
+/** The anchors that GitHub gives the headings of a Markdown text. */
+function anchorsIn(text: string): string[] {
+  return [...text.matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
+    title!.toLowerCase().replace(/[^\p{L}\d _-]/gu, "").replaceAll(" ", "-")
+  );
+}
+
+Deno.test("every link to a section names a heading", async () => {
+  const pages = new Map(
+    (await documents()).map(({ path, text }) => [new URL(path, REPOSITORY_ROOT).href, text]),
+  );
+  const broken = [...pages].flatMap(([url, text]) =>
+    [...text.matchAll(/\]\((?![a-z]+:)([^)#\s]*)#([^)\s]+)\)/g)]
+      .filter(([, path, anchor]) => {
+        const target = pages.get(new URL(path!, url).href);
+        return target !== undefined && !anchorsIn(target).includes(anchor!);
+      })
+      .map(([link]) => `${url}: ${link}`)
+  );
+  assertEquals(broken, []);
 });
