@@ -25,6 +25,9 @@ export interface StreamGroupOptions {
    * for each subject, and for a shard's records without a subject; such a member may also join a
    * group that has `"shard"`. A failing record is retried without end, unless attempts are limited.
    * If a member crashes, up to 200 ms of the records that it has handled are repeated, in order.
+   *
+   * With `true`, publish each subject with only one routing key. A member that omits this option,
+   * or names `true` in a group that has `"shard"`, fetches one record at a time.
    */
   readonly ordered?: boolean | "shard" | undefined;
   /** Subject filters, such as `orders.eu.>`. The group receives only the records that match one. */
@@ -179,6 +182,10 @@ export interface GroupHandle {
    * With `ifNew`, it moves only where the group has no position yet. A `Date` moves each shard to
    * its first record that was appended then or later, or else to its end; it also needs the
    * permission to read the stream.
+   *
+   * A seek does not wait for running handlers, so stop the members first, or let the handlers check
+   * `context.signal`.
+   *
    * @throws {InvalidArgumentError} one offset is given for several shards
    */
   seek(
@@ -192,6 +199,11 @@ export interface GroupHandle {
   /**
    * Starts a worker that runs `handler` on each record until it is stopped. It claims, extends and
    * acks records, nacks those that fail, and survives broker failures.
+   *
+   * In an ordered group, a failing record is retried at most 30 seconds apart, with a warning from
+   * its third failure on. A redriven dead letter arrives after the records that have passed it.
+   * After a member has died, the next 1,024 records are delivered one by one, in case one of them
+   * caused the crash. A group with a rate or concurrency limit always delivers that way.
    *
    * @example
    * ```ts
@@ -214,6 +226,13 @@ export interface GroupHandle {
    * them all, and throwing fails them all. If the handler returns an array with one item for each
    * record, an `Error` in it fails that record, or in an ordered group the whole batch.
    * Without order, a last attempt that throws is repeated in halves, to find the bad records.
+   *
+   * When a batch is halved, a good record can run about ten more times than `maxAttempts` allows.
+   * If the failures look like an outage, or the worker stops, the rest become dead letters too. A
+   * batch is not halved with `maxAttempts: 1`, or if the handler returns `records.map(() =>
+   * error)`. In an ordered group, a failure counts as an attempt of the first record of each shard
+   * or subject, and a retry runs alone, so only a record that fails by itself becomes a dead
+   * letter.
    *
    * @example
    * ```ts
