@@ -123,6 +123,8 @@ export interface ConnectOptions {
    * How to reach brokers. The default, `auto`, prefers QUIC in Deno with `--unstable-net` and TCP
    * everywhere else, and falls back to the other one. In browsers, and with a URL among the
    * addresses, it is WebSocket.
+   *
+   * Over TCP, a program may block its event loop for 30 s without losing its connections.
    */
   readonly transport?:
     // The `name` member exists so that programs that read `transport?.name` still compile.

@@ -26,14 +26,14 @@ export const EXCUSES: readonly Excuse[] = [
       "visibilityMs, of a group's claim",
       "GroupHandle.consume, of a slow record",
     ],
-    page: "docs/rules.md",
+    page: "docs/streams.md",
     sentence: "Claims are held in memory unless the group is ordered, has limits or has " +
       '`claims: "durable"`, so records that were claimed at that moment are delivered again.',
   },
   {
     rows: ["GroupHandle.consume"],
     text: JSON.stringify([`each once, in order${LOST_CLAIMS}`, [1]]),
-    page: "docs/rules.md",
+    page: "docs/streams.md",
     sentence: "records that were claimed at that moment are delivered again.",
   },
   {
@@ -45,7 +45,7 @@ export const EXCUSES: readonly Excuse[] = [
   {
     rows: ["CacheHandle.getOrSet"],
     text: `${ONLY_RESTART}: fails with ConnectionError`,
-    page: "docs/rules.md",
+    page: "docs/caches.md",
     sentence: "with a `ConnectionError` within a second once the client knows that it is",
   },
   {

@@ -19,7 +19,7 @@ export const MARGINS = [
     // A new leader's first record may share a step with the record that the row watches.
     row: /^retentionMs/,
     lateMs: LASTS_MS / 8,
-    page: "docs/rules.md",
+    page: "docs/streams.md",
     sentence: "The broker removes the oldest records in steps of an eighth of the limit",
   },
 ] as const;
