@@ -5,9 +5,9 @@ import { assertEquals } from "@std/assert";
 import { lastRelease } from "./checkout.ts";
 import { todaysNames } from "./names.ts";
 
-Deno.test("a released name still exists, or the upgrade notes name its successor", async () => {
+Deno.test("a released name still exists, or the changelog names its successor", async () => {
   const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
-  const notes = read("../../docs/upgrades.md");
+  const notes = read("../../CHANGELOG.md");
   const successorOf = (name: string) => notes.split(`| \`${name}\` | \``)[1]?.split("`")[0];
   const today = await todaysNames();
   const missing = read(`released/${lastRelease()}/names.txt`).trim().split("\n").filter((line) => {

@@ -26,7 +26,7 @@ export const REMOVED_NAMES: readonly string[] = [
 const RETAINED = ", retention: { max_age_seconds: 600 }";
 const BROKER_RETENTION = 'FELIX_DURABLE_RETENTION_SECONDS: "3600"';
 
-/** The renames of `docs/upgrades.md` that the release's programs need: a pattern, and the name. */
+/** The renames of `CHANGELOG.md` that the release's programs need: a pattern, and the name. */
 export const RENAMES: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/\bjob add (?=events|sms)/g, "job create "],
   [/\bshard inspect\b/g, "shard show"],
