@@ -1,6 +1,6 @@
-// The documentation in an npm package: a README and the pages of `docs/`. Rule: every relative link
-// leads to a file of the package; a link to any other file of the repository becomes plain text,
-// and images are left out.
+// The documentation in an npm package: a README, the changelog and the pages of `docs/`. Rule:
+// every relative link leads to a file of the package; a link to any other file of the repository
+// becomes plain text, and images are left out.
 
 import { dirname, join } from "@std/path";
 import { posix } from "node:path";
@@ -40,7 +40,7 @@ export async function writeGuides(
   folder: string,
   leftOut: readonly string[] = [],
 ): Promise<void> {
-  const shipped = new Map([[readme, "README.md"]]);
+  const shipped = new Map([[readme, "README.md"], ["CHANGELOG.md", "CHANGELOG.md"]]);
   const guides = await Array.fromAsync(Deno.readDir(join(root, "docs")), ({ name }) => name);
   for (const name of [...guides, ...SERVER_REFERENCE.map((name) => `${name}.md`)]) {
     if (name.endsWith(".md") && !leftOut.includes(name)) {
