@@ -79,7 +79,10 @@ export async function clearKeys(request: CacheClearMessage, call: Call): Reply {
   const wallMs = call.context.wallMs();
   const page = pageOf(shard, request, CLEAR_KEYS, wallMs);
   const kept = new Set(request.keep);
-  const first = request.first?.filter((key) => key.startsWith(request.prefix)) ?? [];
+  // A log would count an expired entry that it has not swept yet. The page has none of those.
+  const log = shard instanceof ReplicatedCache ? shard.log : shard;
+  const isLive = (key: string) => log instanceof CacheStore || log.find(key, wallMs) !== null;
+  const first = request.first?.filter((key) => key.startsWith(request.prefix) && isLive(key)) ?? [];
   const keys = [...first, ...page.keys].filter((key) => !isLeaseKey(key) && !kept.has(key));
   const count = shard instanceof CacheStore
     ? keys.filter((key) => shard.delete(key, wallMs) !== null).length
