@@ -22,7 +22,7 @@ export interface Entry extends KafkaSettings {
   readonly max_bytes?: number | null | undefined;
   readonly job_retention?: JobRetention | null | undefined;
   readonly as_created?: boolean | null | undefined;
-  /** Tells it from earlier ones of its name; absent if release 0.3.0 or earlier created it. */
+  /** Tells it from earlier ones of its name; absent if `ADDITIONS_FILE` has none for it. */
   creation?: number | undefined;
 }
 
@@ -53,9 +53,9 @@ interface Batch {
 }
 
 const CREATED_FILE = "created.json";
-/** Holds each entry's `creation` and Kafka settings: 0.3.0 refuses them in `CREATED_FILE`. */
+/** Holds each entry's `creation` and Kafka settings, which are not part of `CREATED_FILE`. */
 const ADDITIONS_FILE = "additions.json";
-/** Ends the key of an entry's `kafka_configs` there: 0.4.0 refuses them under the entry's own. */
+/** Ends the key of an entry's `kafka_configs` there. */
 const CONFIGS_SUFFIX = "/configs";
 /** Ends the key of an entry's `as_created` and `job_retention` there, which 0.11.0 refuses. */
 const CREATED_SUFFIX = "/created";

@@ -82,7 +82,7 @@ export function failedCondition(
   return noneMatch !== undefined && isIn(noneMatch, true) ? "noneMatch" : null;
 }
 
-/** Without a log id, as from release 0.3.0, the version alone decides. */
+/** Without a log id, the version alone decides. */
 function isSame(one: EntryVersion | null, other: EntryVersion): boolean {
   return one?.version === other.version &&
     (one.logId === undefined || other.logId === undefined || one.logId === other.logId);

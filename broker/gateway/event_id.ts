@@ -1,5 +1,5 @@
 // The id of a server-sent event (spec/http.md §5.1): the next offset of each shard, and the logs
-// that they belong to. Rule: an id without logs, as release 0.3.0 issues them, stays valid.
+// that they belong to. Rule: an id without logs stays valid.
 
 import type { StreamCheckpoint } from "@felix/client";
 import { Problem } from "./problem.ts";

@@ -65,7 +65,7 @@ export interface ReplicaReport {
   /** Each replica's durable offset, by broker id. */
   readonly offsets: Readonly<Record<string, number>>;
   readonly leader_offset?: number;
-  /** Size of all of the shard's logs on its leader; brokers up to 0.4.0 do not report it. */
+  /** Size of all of the shard's logs on its leader, if reported. */
   readonly leader_bytes?: number;
   /** The sum of the offsets that a move's destination has reached in all of the shard's logs. */
   readonly copy_position?: number;
