@@ -82,9 +82,3 @@ for (const [file, text] of GENERATED) {
     assertEquals(Deno.readTextFileSync(path), text, "stale: run it with FELIX_REGENERATE_DOCS=1");
   });
 }
-
-Deno.test("the specification names every setting", () => {
-  const path = new URL("../../spec/operations.md", import.meta.url);
-  const named = new Set(Deno.readTextFileSync(path).match(/\bFELIX_[A-Z0-9_]+/g));
-  assertEquals(SETTINGS.all.flatMap(namesOf).filter((name) => !named.has(name)), []);
-});

@@ -69,6 +69,8 @@ function whileMoving(what: string, problem: () => Promise<string | null>): Promi
 }
 
 export class SimulatedCluster {
+  /** The round trip to the machine of `moveAway`; 0 if there is none. */
+  farRoundTripMs = 0;
   readonly plane: SimulatedControlPlane;
   /** Every worker of every machine. */
   brokers: readonly SimulatedBroker[] = [];
@@ -258,6 +260,7 @@ export class SimulatedCluster {
   moveAway(far: SimulatedBroker, path: Path): void {
     const addresses = this.brokers.map(({ process }) => process.address);
     this.scheduler.distance = distance(far.process.address, addresses, path);
+    this.farRoundTripMs = path.roundTripMs;
     this.scheduler.trace("DISTANCE", `${far.id} ${JSON.stringify(path)}`);
   }
 

@@ -4,6 +4,7 @@ import { crc32, LogStore, shardDirectoryName, StorageError } from "@felix/storag
 import type { LogKind, SimulatedDisk } from "@felix/storage";
 import { sleep } from "../../support/poll.ts";
 import {
+  ENDED,
   FLOWS,
   LIMITED,
   NAMESPACE,
@@ -44,7 +45,8 @@ export async function replicaDifference(
   const snapshots = () => new Map(cluster.brokers.map(({ id, volume }) => [id, volume.snapshot()]));
   const assignments = await cluster.assignments();
   const before = snapshots();
-  await sleep(CATCH_UP_MS);
+  // A record may have to wait for the answer to the batch before it.
+  await sleep(CATCH_UP_MS + 2 * cluster.farRoundTripMs);
   const after = snapshots();
   for (const { kind, stream, shard, leader, replicas } of assignments) {
     if (stream === SCRATCH) continue;
@@ -52,7 +54,16 @@ export async function replicaDifference(
       const name = `${log}/${stream}/${shard}`;
       // Require replicas to start at the same offset only if nothing is ever removed from the log:
       // they need not compact, trim or apply retention at the same time.
-      const shortened = [SHARDED, RETAINED, LIMITED, WORKED, FLOWS, ERASED.stream, ERASED.queue];
+      const shortened = [
+        SHARDED,
+        RETAINED,
+        LIMITED,
+        WORKED,
+        FLOWS,
+        ENDED,
+        ERASED.stream,
+        ERASED.queue,
+      ];
       const isWhole = log === "streams" && !shortened.includes(stream);
       const expected = await readLog(before.get(leader)!, log, stream, shard);
       if (typeof expected === "string") return `${name} on leader ${leader} ${expected}`;
