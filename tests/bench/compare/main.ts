@@ -1,5 +1,5 @@
-// `deno task bench compare [--plot FILE] [--smoke]`: a table and the plot of
-// docs/performance.md, from one run of Felix over TCP and QUIC and of the installed systems.
+// `deno task bench compare [--plot FILE] [--smoke]`: a table and a plot of streams at full load,
+// from one run of Felix over TCP and QUIC and of the installed systems.
 // It first prints every replicated row in full. Exit code 1 when a run lost a record or failed.
 
 import { parseArgs } from "node:util";
