@@ -217,6 +217,11 @@ export const DIFFERENCES: readonly Difference[] = [
     why: "It counts a replay for a value, which a test job now has from its start.",
   },
   {
+    test: "a member with ordered: true or without prefetch gets no runs",
+    isInClient: true,
+    why: "A member with `ordered: true` now gets runs, unless it has `prefetch: 0`.",
+  },
+  {
     test: "a million empty records in one frame are delivered without a leak",
     why: "A batch has at most 262,144 records; send smaller ones.",
   },
