@@ -165,11 +165,9 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
   await shell.type(`rm -r ${dataOf(1)}/broker ${dataOf(2)}/broker`);
   for (const id of [1, 2, 3]) machines.start(id);
   const [abandon] = await commandsOf("A broker is lost");
-  await shows(
-    machines,
-    "placement replication --lacking",
-    new RegExp(abandon!.trim().replace("orders/0", "default/default/orders/0")),
-  );
+  const offered = abandon!.trim().replace("felix ", "felix --context prod/admin ")
+    .replace("orders/0", "default/default/orders/0");
+  await shows(machines, "placement replication --lacking", new RegExp(offered));
   await shell.type(`${abandon!.trim()} --yes`);
   assert(copied.length > 0);
   await underLoad(machines, [], () => Promise.resolve());

@@ -34,12 +34,13 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
       [{ durable: false, retention: { maxAgeSeconds: 1 } }, /only to durable/],
       [{ delivery: "atMostOnce" }, /only a label/],
       [{ replicationFactor: 2 }, /replicated_streams/],
-      [{ shard: 2 }, /did you mean shards/],
     ] as const;
     for (const [index, [spec, warning]] of rows.entries()) {
       await admin.streams.create({ name: `s${index}`, ...spec });
       assertMatch(warned(), warning);
     }
+    const misnamed = () => admin.streams.create({ name: "misnamed", shard: 2 } as never);
+    await assertRejects(misnamed, Error, "did you mean shards");
     const widen = (): Promise<unknown> => admin.streams.update("true", { shards: 2 } as object);
     await assertRejects(widen, Error, "shards is fixed at creation");
     warned();
