@@ -261,3 +261,13 @@ Deno.test("a stand-in makes a test job take the path before a patch", async () =
   assertEquals(await testJob(0).run(handler), true);
   assertEquals(await testJob(0, { steps: { new: () => false } }).run(handler), false);
 });
+
+Deno.test("`retryAfter` reruns the inner step whose failure has failed the outer one", async () => {
+  let tries = 0;
+  const result = await testJob(null).run(async (job) => {
+    const flaky = () => ++tries < 3 ? Promise.reject(new Error("busy")) : "ok";
+    const inner = () => job.step("inner", flaky, { attempts: 1 });
+    return await job.step("outer", inner).catch(() => job.retryAfter(200));
+  });
+  assertEquals([result, tries], ["ok", 3]);
+});

@@ -122,9 +122,12 @@ export class StepFailures {
    */
   forgetForRetry(isAtOnce: boolean, hasOnlyReplayed: boolean): void {
     const latest = this.#latest?.hasLedToCall && !isAtOnce ? undefined : this.#latest;
+    // A step that has passed on the failure of a call inside it would only meet that again.
+    const causes = latest === undefined ? [] : this.#causing(latest.error);
     for (const failure of this.#all) {
       const isStuck = hasOnlyReplayed && latest === undefined && !failure.hasLedToCall;
-      if (failure === latest || isStuck) this.#store.forget(failure.entry);
+      const isInner = failure.call.outer !== undefined && causes.includes(failure);
+      if (failure === latest || isInner || isStuck) this.#store.forget(failure.entry);
     }
   }
 
