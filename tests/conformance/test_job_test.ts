@@ -271,3 +271,19 @@ Deno.test("`retryAfter` reruns the inner step whose failure has failed the outer
   });
   assertEquals([result, tries], ["ok", 3]);
 });
+
+Deno.test("`retryAfter` reruns no inner step of another step with the same error", async () => {
+  const tries = { caught: 0, passed: 0 };
+  await testJob(null).run(async (job) => {
+    const failing = (name: keyof typeof tries) =>
+      job.step(name, () => ++tries[name] < 2 ? Promise.reject("busy") : "ok", { attempts: 1 });
+    const falling = job.step(
+      "falls back",
+      () => failing("caught").catch(() => job.sleep("z", 9e6)),
+    );
+    await job.sleep("later", 1000);
+    await job.step("passes on", () => failing("passed")).catch(() => job.retryAfter(200));
+    await falling;
+  });
+  assertEquals(tries, { caught: 1, passed: 2 });
+});

@@ -304,6 +304,6 @@ export class CallOrder {
 }
 
 /** Whether `call` was made by the function of `step`, or by a step inside it. */
-function isInside({ outer }: Call, step: Call): boolean {
+export function isInside({ outer }: Call, step: Call): boolean {
   return outer !== undefined && (outer === step || isInside(outer, step));
 }

@@ -3,7 +3,7 @@
 // call run again.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import type { Call } from "./call_order.ts";
+import { type Call, isInside } from "./call_order.ts";
 import { ErrorWatch, unwatched } from "./error_watch.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 import { isError } from "../../internal/realm.ts";
@@ -126,7 +126,7 @@ export class StepFailures {
     const causes = latest === undefined ? [] : this.#causing(latest.error);
     for (const failure of this.#all) {
       const isStuck = hasOnlyReplayed && latest === undefined && !failure.hasLedToCall;
-      const isInner = failure.call.outer !== undefined && causes.includes(failure);
+      const isInner = causes.includes(failure) && isInside(failure.call, latest!.call);
       if (failure === latest || isInner || isStuck) this.#store.forget(failure.entry);
     }
   }
