@@ -82,3 +82,8 @@ for (const [file, text] of GENERATED) {
     assertEquals(Deno.readTextFileSync(path), text, "stale: run it with FELIX_REGENERATE_DOCS=1");
   });
 }
+
+Deno.test("the reference names every setting", () => {
+  const named = new Set(configurationPage().match(/\bFELIX_[A-Z0-9_]+/g));
+  assertEquals(SETTINGS.all.flatMap(namesOf).filter((name) => !named.has(name)), []);
+});
