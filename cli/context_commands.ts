@@ -6,7 +6,7 @@ import { NotFoundError } from "@felix/client";
 import { YES } from "./arguments.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
-import { CONTEXT_FLAGS, contextsPath, contextsText } from "./contexts.ts";
+import { CONTEXT_FLAGS, contextsPath } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
 import { usageError } from "./flags.ts";
 import { table } from "./output/text.ts";
@@ -14,6 +14,7 @@ import { table } from "./output/text.ts";
 async function keep(call: Call, contexts: Contexts): Promise<void> {
   const path = contextsPath(call.flags, call.host.environment);
   if (path === null) usageError("there is no home directory: name the contexts file with --config");
+  const { contextsText } = await import("./contexts_file.ts");
   await call.host.writePrivateFile(path, contextsText(contexts));
 }
 

@@ -2,7 +2,8 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "@felix/client";
-import { chosenContext, contextsPath, contextsText, readContexts } from "./contexts.ts";
+import { chosenContext, contextsPath } from "./contexts.ts";
+import { contextsText, readContexts } from "./contexts_file.ts";
 import { FlagValues } from "./flags.ts";
 
 const NOTHING = new FlagValues(new Map());

@@ -1,7 +1,6 @@
 // Splits chunked input into records: one per line, or one in total. Batches are bounded, so no
 // input produces a frame that a broker rejects.
 
-import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { usageError } from "../flags.ts";
 import { joinBytes, size } from "../output/text.ts";
 
@@ -25,6 +24,8 @@ export async function* asText(
   pieces: AsyncIterable<Uint8Array>,
   hint = "",
 ): AsyncGenerator<Uint8Array> {
+  // Loaded here, so that a command without input starts sooner.
+  const { getBOMEncoding } = await import("@exodus/bytes/encoding-lite.js");
   const encoder = new TextEncoder();
   let decoder: TextDecoder | undefined;
   let start: Uint8Array = new Uint8Array(0);
