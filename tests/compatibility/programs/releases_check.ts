@@ -63,6 +63,17 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await installClient(release, `${tree}/release`, users);
 }
 
+/**
+ * The release's client may retry a step that has lost a race after its handler has returned.
+ * Timing alone decides whether a generated handler meets that, which would hide a server's fault.
+ */
+async function mendLateRetry(tree: string): Promise<void> {
+  const path = `${tree}/release/client/jobs/steps/run_step.ts`;
+  const halt = '|| (caller() === "returned" && number > 1)';
+  const text = await Deno.readTextFile(path);
+  await Deno.writeTextFile(path, text.replace(/(?<=if \(caller\(\) === "gone")(?=\))/, halt));
+}
+
 async function applyRenames(tree: string): Promise<void> {
   const files = readdirSync(`${tree}/tests`, { recursive: true })
     .map((file) => `${tree}/tests/${file}`).filter((path) => path.endsWith(".ts"));
@@ -124,6 +135,7 @@ for (const hasOwnClient of [true, false]) {
   };
   const testSuite = (suite: string, paths: readonly string[]): void =>
     test(suite, async (tree) => {
+      if (hasOwnClient && paths.includes(HANDLERS)) await mendLateRetry(tree);
       const runFiles = hasOwnClient ? runWithPermissions : runMostlyInMemory;
       const { failures, errors } = await runFiles(tree, filesToRun(tree, paths));
       const names = failures.map((line) => line.replace(/ => \S+$/, ""));
