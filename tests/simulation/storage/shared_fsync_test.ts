@@ -27,7 +27,7 @@ function framesEnd(disk: SimulatedDisk): number {
 }
 
 interface Opening {
-  readonly sharedFsync?: { fileBytes?: number; isEnabled?(): boolean } | undefined;
+  readonly sharedFsync?: { fileBytes?: number } | undefined;
   readonly segmentBytes?: number;
 }
 
@@ -169,7 +169,7 @@ Deno.test("shared fsync: no copy of a large batch, or while it is off", async ()
   assertEquals(framesEnd(disk), size);
 
   const other = new SimulatedDisk();
-  const disabled = await open(other, { sharedFsync: { isEnabled: () => false } });
+  const disabled = await open(other, { sharedFsync: undefined });
   for (const text of ["first", "second", "third"]) await disabled.appendToAll(text);
   assertEquals([other.list("/data/shared-fsync"), other.list("/data/restoring")], [null, null]);
 });
