@@ -83,9 +83,15 @@ func main() {
 	report := ProgressReport{Progress: 0.5, Logs: &[]string{"half"}}
 	ok(app.ReportProgressWithResponse(c, "mail", job.Receipt, nil, report))
 	same((*ok(app.GetJobWithResponse(c, "mail", "a/1", nil)).JSON200.Logs)[0].Text, "half")
+	chunks := []NewChunk{{Text: to("first words")}}
+	ok(app.WriteOutputWithResponse(c, "mail", job.Receipt, &WriteOutputParams{From: 0}, chunks))
 	ok(app.CompleteJobWithResponse(c, "mail", job.Receipt, nil, Completion{Result: "sent"}))
 	wait := &GetJobParams{WaitMs: to[int64](9000)}
 	same(ok(app.GetJobWithResponse(c, "mail", "a/1", wait)).JSON200.Result, "sent")
+	output := ok(app.FollowOutputWithResponse(c, "mail", "a/1", nil)).Body
+	same(strings.Contains(string(output), "first words"), true)
+	ok(app.AddJobsWithResponse(c, "mail", nil, []NewJob{{Key: to("ada"), Data: 1}}))
+	same(ok(app.CancelJobsWithResponse(c, "mail", &CancelJobsParams{Key: "ada"})).JSON200.Cancelled, 1)
 
 	rule := NewSchedule{Cron: to("0 3 * * *"), StartAt: &tomorrow, Overlap: to(Skip), Data: 1}
 	ok(app.PutScheduleWithResponse(c, "mail", "nightly", nil, rule))

@@ -10,7 +10,7 @@ from client.api.queues import add_jobs, cancel_job, claim_jobs, complete_job, co
 from client.api.queues import delete_schedule, extend_claim, fail_job, get_job, get_queue_settings
 from client.api.queues import list_jobs, list_schedules, pause_queue, put_queue, put_schedule
 from client.api.queues import report_progress, resume_queue, retry_dead_jobs, retry_job, run_schedule
-from client.api.queues import send_value
+from client.api.queues import cancel_jobs, follow_output, send_value, write_output
 from client.api.streams import follow_records, publish, put_stream, read_records
 from client.api.tokens import create_token
 from client.types import File
@@ -63,8 +63,12 @@ extension = m.Extension(visibility_ms=9000)
 assert call(extend_claim, "mail", job.receipt, body=extension).visibility_ms == 9000
 call(report_progress, "mail", job.receipt, body=m.ProgressReport(progress=0.5, logs=["half"]))
 assert call(get_job, "mail", "a/1").logs[0].text == "half"
+call(write_output, "mail", job.receipt, from_=0, body=[m.NewChunk(text="first words")])
 call(complete_job, "mail", job.receipt, body=m.Completion(result=[1]))
 assert call(get_job, "mail", "a/1", wait_ms=9000).result == [1]
+assert "first words" in call(follow_output, "mail", "a/1")
+call(add_jobs, "mail", body=[m.NewJob(key="ada", data=1)])
+assert call(cancel_jobs, "mail", key="ada").cancelled == 1
 
 rule = m.NewSchedule(cron="0 3 * * *", start_at=tomorrow, overlap=m.Overlap.SKIP, data=1)
 call(put_schedule, "mail", "nightly", body=rule)
