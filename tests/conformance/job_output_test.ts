@@ -9,6 +9,7 @@ import { z } from "zod";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const SOON = { backoff: { baseMs: 1 } };
 const QUIET = { onError() {} };
@@ -253,6 +254,7 @@ testsOnOneBroker("onEnd", { durable: true }, {
   }),
 
   "a run that dies can be retried in its group": onQueue(async (queue, client) => {
+    using warnings = captureWarnings(DEAD);
     const finals = client.queue("events", { group: "workers.end" });
     const errors: unknown[] = [];
     await queue.claim({ ended: true, waitMs: 0 });
@@ -264,6 +266,7 @@ testsOnOneBroker("onEnd", { durable: true }, {
     });
     const { id } = await queue.add(0);
     await assertRejects(() => finals.job(id).result(), JobError, "onEnd cannot write output");
+    await poll(() => warnings.texts.length === 1);
     await finals.job(id).retry();
     await finals.job(id).result();
     assertEquals(errors.length, 2);

@@ -5,6 +5,7 @@ import { JobError, TimeoutError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import process from "node:process";
 import { testJob, TestJobError } from "../../testing.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 const shipping = {} as QueueHandle<string, string>;
 
@@ -253,6 +254,7 @@ Deno.test("a test job runs onEnd after each kind of ending", async () => {
     ["dead", "Error: refused", "faked"],
     ["cancelled", undefined, "real"],
   ]);
+  using _warnings = captureWarnings(DEAD);
   await assertRejects(() => testJob({}).run(() => 7, { onEnd: dies }), Error, "refused");
 });
 
