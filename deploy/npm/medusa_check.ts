@@ -16,8 +16,6 @@ import { run } from "./run.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const VERSION = "2.23.1";
-/** Medusa needs a later Node than the client does. */
-const NODE = `node-linux-${Deno.build.arch === "aarch64" ? "arm64" : "x64"}`;
 const MEDUSA = "node_modules/@medusajs/cli/cli.js";
 const DEADLINE_MS = 180_000;
 
@@ -65,7 +63,7 @@ const FILES = {
 
 /** Returns a folder with Medusa, which is installed once, and today's client and application. */
 async function install(): Promise<string> {
-  const packages = `@medusajs/{medusa,framework,cli}@${VERSION} ${NODE}@22`;
+  const packages = `@medusajs/{medusa,framework,cli}@${VERSION}`;
   const folder = await installedPeer(
     `medusa-${VERSION}`,
     `echo {} >package.json; npm install --no-audit --ignore-scripts ${packages}`,
@@ -85,7 +83,7 @@ async function install(): Promise<string> {
 
 /** Runs a command of Medusa until it is disposed. A failed wait reports all that it has printed. */
 function startMedusa(folder: string, env: Record<string, string>, args: readonly string[]) {
-  const child = new Deno.Command(`${folder}/node_modules/${NODE}/bin/node`, {
+  const child = new Deno.Command("node", {
     args: [MEDUSA, ...args],
     cwd: folder,
     env,
