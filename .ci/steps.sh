@@ -41,7 +41,7 @@ step conformance gate main python,bundles deno task test --slow "${over_quic[@]}
 step sim-service gate main - deno task test "${found_faults[@]}"
 step conformance-rest full main python,bundles deno task test --slow tests/conformance \
   "${codec[@]/#/--ignore=}" "${over_quic[@]/#/--ignore=}"
-step plain full main - deno task test plain
+step plain gate main - deno task test plain
 step slow full main python,bundles \
   deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
 step installed full main npm,postgres deno task test installed
