@@ -26,7 +26,7 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
  * await client.stream("orders").publish("hello");
  * ```
  * @throws {InvalidArgumentError} an option is invalid
- * @throws {UnsupportedError} `runtime_unsupported`: `transport: "quic"` without QUIC in Deno
+ * @throws {UnsupportedError} `runtime_unsupported`: the runtime is too old, or lacks QUIC
  * @throws {AuthError} the token was refused
  * @throws {ConnectionError} no broker could be reached within the `reconnect` policy
  * @throws {TimeoutError} no broker could be reached within `timeoutMs`

@@ -5,7 +5,7 @@ import type { CommonOptions } from "@felix/transport/browser";
 import { parseAddresses } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { requireKey, requireName } from "../internal/bytes.ts";
-import { InvalidArgumentError } from "../errors/classes.ts";
+import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { offerOf } from "./features.ts";
 import type { Offer } from "./features.ts";
 import type { ConnectOptions, PoolOptions } from "./options.ts";
@@ -147,12 +147,23 @@ function checkPolicy(options: ConnectOptions): ResolvedPolicy {
   return resolvePolicy(given);
 }
 
+/** An older runtime would connect, and fail later with errors that name no cause. */
+function requireCurrentRuntime(): void {
+  if ("toBase64" in Uint8Array.prototype) return;
+  throw new UnsupportedError({
+    message: "this runtime is too old for Felix: use Node 26, or update Deno, Bun or the browser",
+    operation: "connect",
+    feature: "Uint8Array.prototype.toBase64",
+  }, "runtime_unsupported");
+}
+
 /**
  * Checks options and fills in defaults.
  * @throws {InvalidArgumentError} an option is invalid; thrown before any connection attempt
  * @throws {UnsupportedError} `runtime_unsupported`
  */
 export async function resolveSettings(options: ConnectOptions): Promise<Settings> {
+  requireCurrentRuntime();
   if (options.addresses === undefined) {
     refuse("addresses is missing; only connect() without options reads the environment");
   }

@@ -2,7 +2,12 @@
 
 import { connect, type FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
-import { InvalidArgumentError, JobError, NotFoundError } from "@felix/client/errors";
+import {
+  InvalidArgumentError,
+  JobError,
+  NotFoundError,
+  UnsupportedError,
+} from "@felix/client/errors";
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -178,4 +183,15 @@ testsOnOneBroker("first mistakes", { durable: true }, {
     assertMatch(text, /^onEnd of job "my job" of events is dead after attempt 1: ".*down"\. /);
     assertMatch(text, /run `felix job retry events 'my job' --group workers\.end --tenant /);
   }),
+});
+
+Deno.test("a runtime that is too old is refused, with the version that it needs", async () => {
+  const method = Object.getOwnPropertyDescriptor(Uint8Array.prototype, "toBase64");
+  Reflect.deleteProperty(Uint8Array.prototype, "toBase64");
+  try {
+    const connecting = () => connect({ addresses: [], tenant: "t1", token: "token" });
+    await assertRejects(connecting, UnsupportedError, "use Node 26");
+  } finally {
+    Object.defineProperty(Uint8Array.prototype, "toBase64", method!);
+  }
 });
