@@ -27,8 +27,11 @@ const MOVED_BLOCK = 64;
 const NEAR_RECORDS = 1024;
 /** Maximum size of a cached page. */
 const MAX_CACHED_BYTES = 512 * 1024;
-/** The payload of a page that is read ahead, and the part of the job memory for all such caches. */
-const AHEAD = { bytes: 384 * 1024, share: 1 / 8 };
+/**
+ * The payload of a page that is read ahead, the part of the job memory for all caches that do so or
+ * have proved too small, and the most pages of one such cache.
+ */
+const AHEAD = { bytes: 384 * 1024, share: 1 / 8, pages: 24 };
 /** A read within `records` of one of the last `reads` reads counts as sequential. */
 const SEQUENTIAL = { records: 32, reads: 8 };
 /** Limits on the cached records that were read alone. Each holds on to a read buffer. */
@@ -67,7 +70,7 @@ export class RecordPages {
   readonly #log: SegmentLog;
   readonly #journal: GroupJournal;
   readonly #budget: JobEnvironment;
-  /** What this cache counts in `aheadBytes`, from its first read ahead until it is dropped. */
+  /** What this cache counts in `aheadBytes`, from `#reserve` until it is dropped. */
   #aheadBytes = 0;
   #isClosed = false;
   /** Cached pages, most recently used first. */
@@ -181,13 +184,14 @@ export class RecordPages {
     }
     const { base, tail: until } = this.#shard;
     if (first < base || first >= Math.min(from + count, until) || this.#reading !== null) return;
-    if (this.#shard.recent(first) !== null || !this.#mayReadAhead()) return;
+    if (this.#shard.recent(first) !== null || !this.#reserve()) return;
     const reading = this.#read(first, { until, maxBytes: AHEAD.bytes });
     // The poll that needs these records reads them again, and reports the error.
     this.#share(first, reading.then((page) => this.#keep(page))).catch(() => {});
   }
 
-  #mayReadAhead(): boolean {
+  /** Takes memory for larger or more pages, and returns whether the cache has it. */
+  #reserve(): boolean {
     if (this.#aheadBytes > 0) return true;
     const bytes = MAX_PAGES * MAX_CACHED_BYTES;
     const { aheadBytes, budgetBytes } = this.#budget;
@@ -250,6 +254,10 @@ export class RecordPages {
   /** Reads on from `offset`; or, for a reader that goes backwards, the page that ends there. */
   async #readAround(offset: number): Promise<RecordPage> {
     if (this.#isScattered(offset)) return await this.#readAlone(offset);
+    // Lookups among a few thousand jobs would otherwise read the same pages again and again.
+    if (this.#recentReads.some(({ first, end }) => offset >= first && offset < end)) {
+      this.#reserve();
+    }
     const later = this.#pages[0];
     const span = later ? Math.floor(PAGE_BYTES * later.payloads.length / (later.bytes + 1)) : 0;
     const first = Math.max(this.#shard.base, offset + 1 - Math.min(span, NEAR_RECORDS));
@@ -321,8 +329,15 @@ export class RecordPages {
   #keep(page: RecordPage): RecordPage {
     if (page.bytes > MAX_CACHED_BYTES) return page;
     this.#pages.unshift(page);
-    if (this.#pages.length > MAX_PAGES) this.#pages.pop();
+    while (this.#isOverfull) this.#pages.pop();
     return page;
+  }
+
+  get #isOverfull(): boolean {
+    const pages = this.#pages;
+    if (pages.length <= MAX_PAGES) return false;
+    if (this.#aheadBytes === 0 || pages.length > AHEAD.pages) return true;
+    return pages.reduce((sum, { bytes }) => sum + bytes, 0) > this.#aheadBytes;
   }
 }
 

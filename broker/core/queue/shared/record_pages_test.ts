@@ -38,3 +38,40 @@ Deno.test("jobs that priorities scatter over the log are not read with their pag
   assert(records <= 30, `${records} records were read`);
   await world.close();
 });
+
+Deno.test("lookups among a thousand jobs do not read their pages again and again", async () => {
+  const world = await GroupWorld.open(0);
+  await add(world, ...Array.from({ length: 1000 }, () => job("x".repeat(250))));
+  await world.restart();
+  let records = 0;
+  const read = world.log.read.bind(world.log);
+  world.log.read = async (start, limits) => {
+    const page = await read(start, limits);
+    records += page.records.length;
+    return page;
+  };
+  const lookUpAll = async () => {
+    for (let at = 0; at < 1000; at++) {
+      await world.groups.queries.get(world.group(), at * 7919 % 1000);
+    }
+  };
+  await lookUpAll();
+  await lookUpAll();
+  records = 0;
+  await lookUpAll();
+  assertEquals(records, 0);
+  world.groups.tidy();
+  assertEquals(world.jobEnvironment.aheadBytes, 0);
+  await world.close();
+});
+
+Deno.test("a delayed job that was just added is found and cancelled without a read", async () => {
+  const world = await GroupWorld.open(0);
+  await add(world, job("later", { id: "a", dueMs: world.wallMs + 60_000 }));
+  world.journalLog.read = () => Promise.reject(new Error("the journal was read"));
+  const { queries, actions } = world.groups;
+  const found = await queries.get(world.group(), { id: "a" });
+  assertEquals(new TextDecoder().decode(found!.payload), "later");
+  assert(await actions.cancel(world.group(), { id: "a", request: found!.request }));
+  await world.close();
+});
