@@ -109,8 +109,10 @@ export class RemovalWatch {
  * the record was already finished, or its first delivery comes after newer records.
  */
 function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
-  const { offset, attempts, isLimited, hasSteps } = claim;
-  // In a group with keys or priorities, out-of-order delivery is normal, and does not suggest that
-  // the group was deleted and started again. The same holds for a job that resumes.
-  return offset < position || (attempts === 1 && offset <= newest && !isLimited && !hasSteps);
+  const { offset, attempts, isLimited, isOrdered, hasSteps } = claim;
+  // In a group with keys, priorities or an order by subject, out-of-order delivery is normal, and
+  // does not suggest that the group was deleted and started again. The same holds for a job that
+  // resumes.
+  const mayComeLate = isLimited || isOrdered || hasSteps;
+  return offset < position || (attempts === 1 && offset <= newest && !mayComeLate);
 }

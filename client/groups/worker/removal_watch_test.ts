@@ -41,3 +41,20 @@ Deno.test("a worker does not mistake a seek to an earlier offset for group delet
   const polled = await watching({ position: 0n, broker: "b1" });
   assertEquals(await polled(), 2);
 });
+
+Deno.test("a lagging subject of an ordered group costs no request for the position", async () => {
+  const requestsIf = async (isOrdered: boolean): Promise<number> => {
+    let requests = 0;
+    const watch = new RemovalWatch("ns/orders/g", () => {
+      requests++;
+      return Promise.resolve({ position: 1n, broker: "b1" });
+    });
+    for (const offset of [9n, 5n, 3n]) {
+      const claim = { offset, attempts: 1, isOrdered } as HeldClaim;
+      await watch.poll(0, () => Promise.resolve([claim]));
+    }
+    return requests;
+  };
+  assertEquals(await requestsIf(true), 1, "only the request for the first position");
+  assertEquals(await requestsIf(false), 3);
+});

@@ -21,3 +21,10 @@ export function popLowest(heap: number[]): number {
   if (heap.length > 0) heap[at] = last;
   return lowest;
 }
+
+/** How many values are below `limit`, counted up to `max`, in time proportional to the result. */
+export function countBelow(heap: readonly number[], limit: number, max: number, at = 0): number {
+  if (max === 0 || at >= heap.length || heap[at]! >= limit) return 0;
+  const counted = 1 + countBelow(heap, limit, max - 1, 2 * at + 1);
+  return counted + countBelow(heap, limit, max - counted, 2 * at + 2);
+}
