@@ -2,11 +2,18 @@
 // recent records and every subscriber's queue. It is immutable once shared, and each of its frames
 // is encoded at most once, on first use (spec/semantics.md §4.1).
 
-import { BODY_HEADROOM_BYTES } from "@felix/storage";
+import { BODY_HEADROOM_BYTES, bodyOf } from "@felix/storage";
 import { invariant } from "../core_error.ts";
-import { blocksFrom, RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
+import type { ReadRecord } from "./event_of.ts";
+import {
+  blocksFrom,
+  NO_BLOCK,
+  RECORD_PREFIX_BYTES,
+  recordBatchOf,
+  skipRecords,
+} from "./record_batch.ts";
 import type { RecordBatch } from "./record_batch.ts";
-import { OWN_BUFFER_BYTES, type Slab } from "../slab.ts";
+import { OWN_BUFFER_BYTES, Slab } from "../slab.ts";
 
 /**
  * Free bytes in front of an envelope's body, where an event frame's header is written in place. Log
@@ -272,4 +279,25 @@ export function envelopeOf(
   }
   invariant(end === storage.length, "B2: a body is its payloads and their lengths");
   return new Envelope(base, count, payloadBytes, storage, stats, 0, blocks, batches[0]!.publisher);
+}
+
+/** Copies events into envelopes: one for each run of offsets with the same time and publisher. */
+export function envelopesOf(events: readonly ReadRecord[], stats: EncodeStats): Envelope[] {
+  const slab = new Slab();
+  const envelopes: Envelope[] = [];
+  for (let start = 0, end = 1; start < events.length; start = end, end++) {
+    const { offset, timestampMicros, publisher } = events[start]!;
+    const continues = (event: ReadRecord | undefined): boolean =>
+      event?.offset === offset + end - start && event.timestampMicros === timestampMicros &&
+      event.publisher === publisher;
+    while (continues(events[end])) end++;
+    const run = events.slice(start, end);
+    const hasBlocks = run.some(({ block }) => block !== undefined);
+    const blocks = hasBlocks ? bodyOf(run.map(({ block }) => block ?? NO_BLOCK)) : null;
+    const batch = { ...recordBatchOf(run.map(({ payload }) => payload)), blocks, publisher };
+    const envelope = envelopeOf([batch], 1, offset, slab, stats);
+    envelope.timestampMicros = timestampMicros;
+    envelopes.push(envelope);
+  }
+  return envelopes;
 }

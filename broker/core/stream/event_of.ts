@@ -33,6 +33,14 @@ export interface RecordOrigin {
   readonly publisher: string | null;
 }
 
+/** An event of a page. */
+export interface ReadRecord extends RecordOrigin {
+  readonly offset: number;
+  readonly payload: Uint8Array;
+  /** Its key and headers, if they were asked for and it has any. */
+  readonly block?: Uint8Array;
+}
+
 export function originOf({ timestampMicros, extension }: LogRecord): RecordOrigin {
   // The first byte is the length of the publisher's name.
   const publisher = extension?.[0] ? decodeExtension(extension).publisher : null;

@@ -3,9 +3,10 @@
 
 import { StorageError, TrimmedError } from "@felix/storage";
 import { invariant } from "../core_error.ts";
+import type { Delivery } from "./envelope.ts";
 import { blockOf, eventOf, originOf } from "./event_of.ts";
-import type { RecordOrigin } from "./event_of.ts";
-import { NO_BLOCK } from "./record_batch.ts";
+import type { ReadRecord, RecordOrigin } from "./event_of.ts";
+import { NO_BLOCK, recordsAt } from "./record_batch.ts";
 import type { StreamShard } from "./stream_shard.ts";
 import { blockMatcher } from "./subject_readers.ts";
 
@@ -15,6 +16,8 @@ export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
 /** A backward read covers at most this many offsets at first, and ends after so many log reads. */
 const FIRST_SPAN = 256;
 const MAX_BACKWARD_READS = 16;
+/** A page of a shard's newest records stays in memory for the next readers if it is smaller. */
+const REFILL_BYTES = 64 * 1024;
 
 export interface PageRequest {
   /** Offset of the first record wanted. */
@@ -32,14 +35,7 @@ export interface PageRequest {
   /** Whether to read backwards from `end`, down to `from` or the oldest record. */
   readonly isNewest?: boolean | undefined;
   /** Whether a backward read has taken long enough, so that it ends as soon as it has advanced. */
-  readonly isOverdue?: () => boolean;
-}
-
-export interface ReadRecord extends RecordOrigin {
-  readonly offset: number;
-  readonly payload: Uint8Array;
-  /** Its key and headers, if they were asked for and it has any. */
-  readonly block?: Uint8Array;
+  readonly isOverdue?: (() => boolean) | undefined;
 }
 
 export type PageResult =
@@ -59,14 +55,35 @@ export type PageResult =
     readonly available: number;
   };
 
-/** Reads one page of a durable shard. @throws {StorageError} */
-export async function readPage(shard: StreamShard, request: PageRequest): Promise<PageResult> {
+type Page = PageResult & { kind: "page" };
+
+/**
+ * Reads one page of a durable shard. The newest records are returned without a promise if they are
+ * all in memory. @throws {StorageError}
+ */
+export function readPage(
+  shard: StreamShard,
+  request: PageRequest,
+): PageResult | Promise<PageResult> {
   const { from } = request;
   const { end } = shard;
   if (from > end) return { kind: "in_future", requested: from, available: end };
-  if (request.isNewest) return await readNewest(shard, request, Math.min(request.end, end));
+  const until = Math.min(request.end, end);
+  if (!request.isNewest) return readForwards(shard, request, until);
+  if (request.subjects || until < shard.tail) return readBackwards(shard, request, until);
+  const batches = shard.newest(request.maxRecords);
+  if (batches === null) return readAndRefill(shard, request, until);
+  return newestOf(batches, request, Math.max(from, shard.base), until);
+}
+
+async function readForwards(
+  shard: StreamShard,
+  request: PageRequest,
+  until: number,
+): Promise<PageResult> {
+  const { from } = request;
   try {
-    if (from >= shard.base) return await read(shard, request, Math.min(request.end, end));
+    if (from >= shard.base) return await read(shard, request, until);
   } catch (error) {
     if (!(error instanceof TrimmedError)) throw error;
   }
@@ -77,7 +94,7 @@ async function read(
   { log }: StreamShard,
   { from, maxRecords, maxBytes, withBlocks, subjects }: PageRequest,
   until: number,
-): Promise<PageResult & { kind: "page" }> {
+): Promise<Page> {
   invariant(log !== null, "B12: a durable stream has a log");
   const matches = subjects && blockMatcher(subjects);
   const limits = matches
@@ -100,9 +117,7 @@ async function read(
       const { offset } = record;
       const isFull = records.length >= maxRecords || (bytes > maxBytes && records.length > 0);
       if (isFull) return pageTo(offset);
-      const { timestampMicros, publisher } = originOf(record);
-      if (block.length === 0) records.push({ offset, payload, timestampMicros, publisher });
-      else records.push({ offset, payload, timestampMicros, publisher, block });
+      records.push(recordOf(offset, payload, block, originOf(record)));
     }
     next = page.next;
     if (matches) break;
@@ -110,15 +125,53 @@ async function read(
   return pageTo(next);
 }
 
+/** Reads a shard's newest records from the log, and leaves them in memory if they are small. */
+async function readAndRefill(
+  shard: StreamShard,
+  request: PageRequest,
+  until: number,
+): Promise<Page> {
+  const page = await readBackwards(shard, request, until);
+  const bytes = page.records.reduce((sum, record) => sum + sizeOf(record), 0);
+  if (request.withBlocks && bytes < REFILL_BYTES) shard.refill(page.records, until);
+  return page;
+}
+
+/** The page that `readBackwards` would read, given the `batches` of `StreamShard.newest`. */
+function newestOf(
+  batches: readonly Delivery[],
+  { maxRecords, maxBytes, withBlocks }: PageRequest,
+  oldest: number,
+  until: number,
+): Page {
+  const records: ReadRecord[] = [];
+  const pageTo = (next: number): Page => backwardPage(records, next, oldest);
+  let bytes = 0;
+  for (const { envelope, bodyStart, base, count, blocks } of batches.toReversed()) {
+    const payloads = recordsAt(envelope.storage, bodyStart, count);
+    const wantedBlocks = withBlocks && blocks !== null ? recordsAt(blocks, 0, count) : null;
+    for (let at = count - 1; at >= 0 && base + at >= oldest; at--) {
+      const record = recordOf(base + at, payloads[at]!, wantedBlocks?.[at] ?? NO_BLOCK, envelope);
+      bytes += sizeOf(record);
+      if (bytes > maxBytes && records.length > 0) return pageTo(record.offset + 1);
+      if (records.push(record) >= maxRecords) return pageTo(record.offset);
+    }
+  }
+  return pageTo(Math.min(oldest, until));
+}
+
 /**
- * Reads the newest records below `until`, oldest first. A log is read only forwards, so this reads
+ * Reads the newest records below `until` from the log. A log is read only forwards, so this reads
  * spans of offsets, which grow while one read covers them and shrink when it does not.
  */
-async function readNewest(shard: StreamShard, request: PageRequest, until: number) {
+async function readBackwards(
+  shard: StreamShard,
+  request: PageRequest,
+  until: number,
+): Promise<Page> {
   const records: ReadRecord[] = [];
   const oldest = () => Math.max(request.from, shard.base);
-  const pageTo = (next: number) =>
-    ({ kind: "page", records: records.reverse(), next, isEnd: next <= oldest() }) as const;
+  const pageTo = (next: number): Page => backwardPage(records, next, oldest());
   let next = until;
   let span = Math.min(FIRST_SPAN, request.maxRecords);
   let bytes = 0;
@@ -137,7 +190,7 @@ async function readNewest(shard: StreamShard, request: PageRequest, until: numbe
       continue;
     }
     for (const record of page.records.toReversed()) {
-      bytes += record.payload.length + (record.block?.length ?? 0);
+      bytes += sizeOf(record);
       if (bytes > request.maxBytes && records.length > 0) return pageTo(record.offset + 1);
       if (records.push(record) >= request.maxRecords) return pageTo(record.offset);
     }
@@ -145,6 +198,24 @@ async function readNewest(shard: StreamShard, request: PageRequest, until: numbe
     span *= 4;
   }
   return pageTo(next);
+}
+
+function backwardPage(newestFirst: ReadRecord[], next: number, oldest: number): Page {
+  return { kind: "page", records: newestFirst.reverse(), next, isEnd: next <= oldest };
+}
+
+function recordOf(
+  offset: number,
+  payload: Uint8Array,
+  block: Uint8Array,
+  { timestampMicros, publisher }: RecordOrigin,
+): ReadRecord {
+  if (block.length === 0) return { offset, payload, timestampMicros, publisher };
+  return { offset, payload, timestampMicros, publisher, block };
+}
+
+function sizeOf({ payload, block }: ReadRecord): number {
+  return payload.length + (block?.length ?? 0);
 }
 
 /**

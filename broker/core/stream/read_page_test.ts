@@ -3,6 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
+import fc from "fast-check";
 import { subscribed } from "../testing/core_fixture.ts";
 import { durableWorld } from "../testing/durable_fixture.ts";
 import type { DurableWorld } from "../testing/durable_fixture.ts";
@@ -111,4 +112,101 @@ Deno.test("a backward read of a few records does not read many more", async () =
   const page = await readPage(world.shard, { ...ALL, maxRecords: 20, isNewest: true });
   assertEquals(page.kind === "page" && [page.records.length, page.next], [20, 280]);
   assert(readBytes > 0 && readBytes < 2 * 20 * 8000, `${readBytes} bytes`);
+});
+
+const NEWEST = { isNewest: true, withBlocks: true };
+
+/** Counts the reads of a shard's log from now on. */
+function logReadsOf({ shard }: DurableWorld): { count: number } {
+  const reads = { count: 0 };
+  const log = shard.log!;
+  const readRecords = log.readRecords.bind(log);
+  log.readRecords = (from, limits) => {
+    reads.count++;
+    return readRecords(from, limits);
+  };
+  return reads;
+}
+
+/** Empties a shard's ring, as an idle shard does. */
+function forget({ shard }: DurableWorld): void {
+  shard.drop();
+}
+
+Deno.test("the newest records are read from memory, across a generation start", async () => {
+  const world = await filled();
+  const reads = logReadsOf(world);
+  assertEquals(await read(world, { ...NEWEST, maxRecords: 3 }), "1:b@10 2:cc@20 4:d@30 1");
+  assertEquals(reads.count, 0);
+  assertEquals(await read(world, { ...NEWEST, maxRecords: 4 }), "0:a@10 1:b@10 2:cc@20 4:d@30 0");
+  assert(reads.count > 0, "the ring covers four offsets");
+});
+
+Deno.test("the newest records of an idle shard are read from the log once", async () => {
+  const world = await filled();
+  forget(world);
+  const last = { ...NEWEST, maxRecords: 2 };
+  assertEquals(await read(world, last), "2:cc@20 4:d@30 2");
+  const reads = logReadsOf(world);
+  assertEquals(await read(world, last), "2:cc@20 4:d@30 2");
+  await world.publish("e");
+  assertEquals(await read(world, { ...NEWEST, maxRecords: 3 }), "2:cc@20 4:d@30 5:e@30 2");
+  assertEquals(reads.count, 0);
+  const replayed = subscribed(world.shard, { offset: 2 });
+  const batches = [...replayed.take(64, 65_536), ...replayed.take(64, 65_536)];
+  assertEquals(batches.map(({ base }) => base), [2, 4, 5]);
+});
+
+Deno.test("a page that is large, has no keys or misses an append is not cached", async () => {
+  const world = await durableWorld();
+  await world.publish("x".repeat(64 * 1024), "a");
+  forget(world);
+  await read(world, { ...NEWEST, maxRecords: 2 });
+  await read(world, { isNewest: true, maxRecords: 1 });
+  await read(world, { ...NEWEST, maxRecords: 1, end: 1 });
+  assertEquals(world.shard.ringBytes, 0);
+
+  const log = world.shard.log!;
+  const readRecords = log.readRecords.bind(log);
+  log.readRecords = async (from, limits) => {
+    log.readRecords = readRecords;
+    await world.publish("b");
+    return await readRecords(from, limits);
+  };
+  assertEquals(await read(world, { ...NEWEST, maxRecords: 1 }), "1:a@1 1");
+  assertEquals(await read(world, { ...NEWEST, maxRecords: 2 }), "1:a@1 2:b@1 1");
+});
+
+Deno.test("memory and the log give the same page of newest records", async () => {
+  const step = fc.oneof(
+    fc.array(fc.string({ maxLength: 3 }), { minLength: 1, maxLength: 3 }),
+    fc.constantFrom("generation", "idle", "retention"),
+  );
+  const limits = fc.record({
+    from: fc.nat(3),
+    maxRecords: fc.constantFrom(1, 2, 3, 4, Infinity),
+    maxBytes: fc.constantFrom(1, 4, 1000),
+  });
+  await fc.assert(fc.asyncProperty(fc.array(fc.tuple(step, limits)), async (steps) => {
+    let micros = 1;
+    const world = await durableWorld(new SimulatedDisk(), 1 << 20, () => micros++);
+    const { shard, log } = world;
+    const newest = shard.newest;
+    let generation = 0;
+    for (const [action, limit] of steps) {
+      if (action === "generation") await begin(world, ++generation);
+      else if (action === "idle") forget(world);
+      else if (action === "retention") {
+        await log.roll();
+        await log.trimBefore(shard.tail);
+      } else await world.publish(...action);
+      const request = { ...ALL, ...NEWEST, ...limit };
+      const first = await readPage(shard, request);
+      const again = await readPage(shard, request);
+      shard.newest = () => null;
+      const stored = await readPage(shard, { ...request, withBlocks: false });
+      shard.newest = newest;
+      assertEquals([first, again], [stored, stored]);
+    }
+  }));
 });

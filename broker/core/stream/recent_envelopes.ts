@@ -1,4 +1,4 @@
-// The newest appended batches (envelopes) of a shard, in memory for subscribers that start shortly
+// The newest appended batches (envelopes) of a shard, in memory for readers that start shortly
 // before the tail. Bounded in records and in bytes. On a durable stream they are only a cache of
 // the log, which all shards share one budget for, and which an idle shard gives up.
 
@@ -109,6 +109,29 @@ export class RecentEnvelopes {
     }
     recentMemory.usedBytes[this.#kind] += this.#chargedBytes - before;
     recentMemory.makeRoom();
+  }
+
+  /**
+   * Replaces the batches with `envelopes`, which must have every event from their first up to
+   * `tail`. Does nothing if another shard would have to give up its batches for them.
+   */
+  refill(envelopes: readonly Envelope[], tail: number): void {
+    const { recentMemory } = this.#bounds;
+    const bytes = envelopes.reduce((sum, each) => sum + bytesOf(each) + ENVELOPE_BYTES, 0);
+    if (recentMemory.bytes - this.#chargedBytes + bytes > recentMemory.budgetBytes) return;
+    this.clear();
+    for (const envelope of envelopes) this.keep(envelope, tail);
+  }
+
+  /** The offset of the oldest of the newest `count` records; `null` if fewer are held. */
+  startOfNewest(count: number): number | null {
+    let missing = count;
+    for (let at = this.#ring.length - 1; at >= 0; at--) {
+      const envelope = this.#ring.at(at)!;
+      missing -= envelope.count;
+      if (missing <= 0) return envelope.base - missing;
+    }
+    return null;
   }
 
   /** The records of the batch that contains `offset` (at least `oldest`); `null` if none does. */

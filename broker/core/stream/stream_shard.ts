@@ -4,8 +4,9 @@
 // §3.4, §4.1).
 
 import { invariant } from "../core_error.ts";
-import { Deferred, envelopeOf } from "./envelope.ts";
+import { Deferred, envelopeOf, envelopesOf } from "./envelope.ts";
 import type { Delivery, EncodeStats, Envelope } from "./envelope.ts";
+import type { ReadRecord } from "./event_of.ts";
 import { type StoredForm, wholeForm } from "./stored_records.ts";
 import type { Committer } from "../committer.ts";
 import { RecentEnvelopes } from "./recent_envelopes.ts";
@@ -193,6 +194,29 @@ export class StreamShard implements SubscribedShard {
     const deliveries: Delivery[] = [];
     this.#recent.replay(first, end, (each) => deliveries.push(each));
     return deliveries;
+  }
+
+  /**
+   * The batches that have the newest `count` events, or all events if there are fewer; `null` if
+   * the log must be read for some of them.
+   */
+  newest(count: number): Delivery[] | null {
+    const { base, oldest } = this;
+    const first = Math.max(base, this.#recent.startOfNewest(count) ?? base);
+    if (first >= oldest) return this.recentFrom(first, Infinity);
+    const hasAll = (this.log?.generations.skipStartsBefore(oldest) ?? oldest) <= first;
+    return hasAll ? this.recentFrom(oldest, Infinity) : null;
+  }
+
+  /**
+   * Copies events that were read from the log into memory, unless they are there. `events` must be
+   * all from the first of them up to offset `end`, with their keys and headers. They are ignored if
+   * the shard has grown beyond `end`, since the ring must not have a gap.
+   */
+  refill(events: readonly ReadRecord[], end: number): void {
+    const isMissing = (events[0]?.offset ?? Infinity) < this.oldest;
+    if (!isMissing || end < this.tail || !this.active) return;
+    this.#recent.refill(envelopesOf(events, this.#options.encodeStats), this.tail);
   }
 
   /**

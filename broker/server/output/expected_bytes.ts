@@ -7,7 +7,7 @@ import { cacheShardOf } from "../caches/cache_shard.ts";
 import type { BrokerContext } from "../context.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import { findShard } from "../streams/find_shard.ts";
-import { isShortTail, readBytes } from "../streams/read_requests.ts";
+import { readBytes, shortTailBytes } from "../streams/read_requests.ts";
 
 export function expectedBytes(
   context: BrokerContext,
@@ -20,7 +20,7 @@ export function expectedBytes(
   }
   if (request.type !== "stream_read") return 0;
   const shard = findShard(context, client, null, request);
-  if ("code" in shard || isShortTail(shard, request)) return 0;
+  if ("code" in shard || shortTailBytes(shard, request) !== null) return 0;
   return Math.min(readBytes(request), rangeBytes(shard, request));
 }
 

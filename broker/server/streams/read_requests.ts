@@ -39,14 +39,16 @@ export function readBytes(request: ReadRequest): number {
 }
 
 /**
- * Answers a request to a durable shard that is served here.
+ * Answers a request to a durable shard that is served here. The response is returned without a
+ * promise if it needs neither the disk nor the followers.
  * @throws {StorageError} @throws {CommitUnknownError} another broker may lead the shard by now
  */
 export function answerRead(
   request: ReadRequest,
   { context, shard, client }: Pick<LogCall, "context" | "shard" | "client">,
-): Promise<Message> {
-  return confirmed(shard, readUnconfirmed(context, shard, client, request));
+): Message | Promise<Message> {
+  const reading = readUnconfirmed(context, shard, client, request);
+  return shard.log?.isShared ? confirmed(shard, Promise.resolve(reading)) : reading;
 }
 
 function readUnconfirmed(
@@ -54,10 +56,12 @@ function readUnconfirmed(
   shard: StreamShard,
   client: ClientInfo,
   request: ReadRequest,
-): Promise<Message> {
+): Message | Promise<Message> {
+  if (request.type !== "stream_read") return lookUp(shard, request);
+  if (!isScan(shard, request)) return read(shard, request, client);
   const dueMs = context.nowMs() + SEARCH_MS;
-  const start = () => read(shard, request, client, () => context.nowMs() >= dueMs);
-  return isScan(shard, request) ? context.scans.run(start) : start();
+  const isOverdue = (): boolean => context.nowMs() >= dueMs;
+  return context.scans.run(async () => await read(shard, request, client, isOverdue));
 }
 
 /** A page that has been read. */
@@ -82,7 +86,7 @@ export async function readSmallPage(
   const isLimited = !isScan(shard, request) && maxBytesOf(request) > SMALL_BYTES;
   const asked = isLimited ? { ...request, max_bytes: BigInt(SMALL_BYTES) } : request;
   const end = Math.min(Number(request.end ?? Infinity), shard.end);
-  const reading = readUnconfirmed(context, shard, client, asked);
+  const reading = Promise.resolve(readUnconfirmed(context, shard, client, asked));
   const response = confirmed(shard, reading);
   // Nothing else handles the failure of a page that is not used.
   response.catch(() => {});
@@ -98,25 +102,24 @@ export async function readSmallPage(
   return bytes <= SMALL_BYTES ? { bytes, response } : null;
 }
 
-function isScan(shard: StreamShard, request: ReadRequest): boolean {
-  return "subjects" in request || ("newest" in request && !isShortTail(shard, request));
+function isScan(shard: StreamShard, request: StreamReadMessage): boolean {
+  return "subjects" in request || ("newest" in request && shortTailBytes(shard, request) === null);
 }
 
-/** Whether a read asks for a shard's last records, and those are known to be few and small. */
-export function isShortTail(shard: StreamShard, request: StreamReadMessage): boolean {
+/**
+ * The size of the response to a read of a shard's last records, if those are in memory, few and
+ * small; otherwise `null`.
+ */
+export function shortTailBytes(shard: StreamShard, request: StreamReadMessage): number | null {
   const { newest, subjects, end, max_records: count } = request;
-  if (!newest || subjects || end !== undefined || count < 1 || count > TAIL_RECORDS) return false;
-  const first = Math.max(shard.base, shard.tail - count);
-  if (first < shard.oldest) return false;
-  const batches = shard.recentFrom(first, Infinity);
-  return batches.reduce((sum, batch) => sum + bodyBytes(batch), 0) < LARGE_BYTES;
+  if (!newest || subjects || end !== undefined || count < 1 || count > TAIL_RECORDS) return null;
+  const bytes = shard.newest(count)?.reduce((sum, batch) => sum + bodyBytes(batch), 0) ?? Infinity;
+  return bytes < LARGE_BYTES ? bytes + count * RECORD_BYTES : null;
 }
 
-async function read(
+async function lookUp(
   shard: StreamShard,
-  request: ReadRequest,
-  client: ClientInfo,
-  isOverdue: () => boolean,
+  request: OffsetForTimeMessage | StateGetMessage,
 ): Promise<Message> {
   const { request_id } = request;
   if (request.type === "state_get") {
@@ -129,20 +132,26 @@ async function read(
       request_id,
     };
   }
-  if (request.type === "offset_for_time") {
-    const offset = await offsetForTime(shard, Number(request.at_micros));
-    return {
-      type: "offset_value",
-      ...(offset === null ? {} : { offset: BigInt(offset) }),
-      request_id,
-    };
-  }
-  const { from, end, max_records, log_id, subjects, newest } = request;
+  const offset = await offsetForTime(shard, Number(request.at_micros));
+  return {
+    type: "offset_value",
+    ...(offset === null ? {} : { offset: BigInt(offset) }),
+    request_id,
+  };
+}
+
+function read(
+  shard: StreamShard,
+  request: StreamReadMessage,
+  client: ClientInfo,
+  isOverdue?: () => boolean,
+): Message | Promise<Message> {
+  const { from, end, max_records, log_id, subjects, newest, request_id } = request;
   const identity = log_id === undefined ? undefined : LogIdentity.of(shard);
   const otherLog = identity?.refusal(log_id!, newest ? end : from, client.readsCodes);
   if (otherLog) return otherLog;
   const until = Math.min(end === undefined ? Infinity : Number(end), shard.end);
-  const result = await readPage(shard, {
+  const reading = readPage(shard, {
     from: Number(from),
     end: until,
     maxRecords: max_records || Infinity,
@@ -152,13 +161,21 @@ async function read(
     isNewest: newest,
     isOverdue,
   });
-  if (result.kind !== "page") return cursorError(result, shard, client);
-  return {
-    ...pageMessage(result, request_id),
-    ...identity && { log_id: identity.id },
-    ...(subjects || newest) && { is_end: result.isEnd },
-    ...newest && { end: BigInt(until), shards: shard.stream.definition.shards },
+  const respond = (result: PageResult): Message => {
+    if (result.kind !== "page") return cursorError(result, shard, client);
+    // Avoid object spreads, which would cost more than reading a short page.
+    return {
+      type: "stream_records",
+      records: result.records.map(recordMessage),
+      next_offset: BigInt(result.next),
+      request_id,
+      log_id: identity?.id,
+      is_end: subjects || newest ? result.isEnd : undefined,
+      end: newest ? BigInt(until) : undefined,
+      shards: newest ? shard.stream.definition.shards : undefined,
+    } as StreamRecordsMessage;
   };
+  return reading instanceof Promise ? reading.then(respond) : respond(reading);
 }
 
 function maxBytesOf({ max_bytes }: StreamReadMessage): number {
@@ -181,18 +198,6 @@ export function cursorError(
     requested: BigInt(requested),
     available: BigInt(available),
     ...(headers ? { trim_headers: headers } : {}),
-  };
-}
-
-function pageMessage(
-  result: PageResult & { kind: "page" },
-  request_id: bigint,
-): StreamRecordsMessage {
-  return {
-    type: "stream_records",
-    records: result.records.map(recordMessage),
-    next_offset: BigInt(result.next),
-    request_id,
   };
 }
 
