@@ -74,7 +74,7 @@ export function routingKey(key: BytesLike | undefined, operation: string): Uint8
 
 /** Converts Unix microseconds to a `Date`; 0 means unknown. */
 export function timeOf(micros: bigint): Date | undefined {
-  return micros === 0n ? undefined : new Date(Number(micros / 1000n));
+  return micros === 0n ? undefined : new Date(Number(micros) / 1000);
 }
 
 /** A value's type, and also the value itself if it is a number or a boolean. */
