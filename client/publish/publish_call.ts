@@ -49,7 +49,9 @@ export type PublishCall = Call<PublishWork, FrameResult>;
 /** A frame's parameters other than its payloads. */
 export type PublishRequest =
   & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
-  & Partial<Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated">>;
+  & Partial<
+    Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated" | "isMixed">
+  >;
 
 /** The contents of one publish frame. */
 export class PublishWork implements CallWork, BudgetWaiter {
@@ -59,6 +61,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
   blocks: RecordBlocks | null;
   /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
+  /** Whether it has several keys, so that every broker must refuse it for a stale shard count. */
+  readonly isMixed: boolean;
   /** Fetches the shard count if `staysTogether` cannot be judged without it. */
   readonly lookUp: (() => Promise<unknown> | null) | undefined;
   readonly checks: FrameChecks | undefined;
@@ -98,6 +102,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.blocks = request.blocks;
     this.ack = request.ack;
     this.staysTogether = request.staysTogether;
+    this.isMixed = request.isMixed ?? false;
     this.lookUp = request.lookUp;
     this.checks = request.checks;
     this.isDeduplicated = request.isDeduplicated ?? false;

@@ -47,6 +47,8 @@ export interface PublishWidthMessage extends AboutStream {
   readonly shards: number;
   /** How keys pick a shard; absent = modulo. */
   readonly routing?: RoutingMapping;
+  /** This implementation only: the batches that follow have the records of several keys. */
+  readonly mixed?: boolean;
 }
 
 /** Lifts the fence that the refusal of a publish has raised on this stream. No response. */

@@ -1,7 +1,7 @@
 // Publishing in JSON and idempotent producers (spec/wire.md §4.4). Members are listed in encoding
 // order.
 
-import { BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
+import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import {
   ACK,
@@ -44,6 +44,7 @@ export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
     required("stream", TEXT),
     required("shards", U32),
     optional("routing", ROUTING),
+    optional("mixed", BOOL),
   ),
   message("deno.publish_resume", required("refused_id", U64)),
   message(

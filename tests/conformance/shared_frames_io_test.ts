@@ -1,0 +1,104 @@
+// The keys of a `publishMany` share frames (spec/client.md §5.7). Each record still reaches the
+// shard of its key, in order, and fails only for its own key's sake.
+
+import type { FelixClient, PublishResult, StreamHandle } from "@felix/client";
+import { PublishManyError } from "@felix/client/errors";
+import { shardForKey } from "@felix/wire";
+import { assertEquals, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const RECORDS = Array.from({ length: 200 }, (_, at) => ({ key: `k${at % 100}`, payload: `${at}` }));
+
+function catalogOf(...counts: number[]) {
+  const streams = counts.map((shards) => ({ name: "mail", shards, durable: true }));
+  return { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+}
+
+async function framesOf(client: FelixClient, publish: () => Promise<unknown>): Promise<number> {
+  const before = client.metrics().publish.requests;
+  await publish();
+  return Number(client.metrics().publish.requests - before);
+}
+
+/** Asserts that each record is in its key's shard, at its receipt, after the key's earlier one. */
+async function assertPlaced(
+  stream: StreamHandle,
+  shards: number,
+  outcomes: readonly PromiseSettledResult<PublishResult>[],
+): Promise<void> {
+  const pages = await Promise.all(
+    Array.from({ length: shards }, (_, shard) => stream.read({ shard })),
+  );
+  assertEquals(pages.flatMap(({ records }) => records).length, RECORDS.length);
+  const lastOffsets = new Map<string, number>();
+  for (const [at, { key, payload }] of RECORDS.entries()) {
+    const outcome = outcomes[at]!;
+    if (outcome.status === "rejected") throw outcome.reason;
+    const { shard, count } = outcome.value;
+    const offset = Number(outcome.value.offset);
+    assertEquals([shard, count], [shardForKey(new TextEncoder().encode(key), shards, "modulo"), 1]);
+    assertEquals(pages[shard!]!.records[offset]!.text(), payload);
+    assertEquals(offset > (lastOffsets.get(key) ?? -1), true);
+    lastOffsets.set(key, offset);
+  }
+}
+
+Deno.test("publishMany sends one frame to each shard", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog: catalogOf(4) });
+  await using client = await connectTo(broker);
+  const stream = client.stream("mail");
+  await stream.routing();
+  const frames = await framesOf(client, async () => {
+    await assertPlaced(stream, 4, await stream.publishMany(RECORDS));
+  });
+  assertEquals(frames, 4);
+  // No refusal would tell an unacknowledged publish that its shard count is stale.
+  assertEquals(await framesOf(client, () => stream.publishMany(RECORDS, { ack: "none" })), 100);
+});
+
+Deno.test("a refused key of publishMany fails alone, and the rest keeps its order", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog: catalogOf(1) });
+  await using client = await connectTo(broker, { maxFrameBytes: 4096 });
+  const stream = client.stream("mail");
+  await stream.routing();
+  const bad = [{ payload: 5 as never }, { payload: "x".repeat(4096) }, {
+    payload: "",
+    headers: { "felix.reserved": "" },
+  }];
+  const records = bad.flatMap((record, at) => [
+    { key: `a${at}`, payload: `a${at}` },
+    { key: `b${at}`, payload: `b${at}` },
+    { key: `bad${at}`, ...record },
+  ]);
+  const many = assertRejects(() => stream.publishMany(records), PublishManyError);
+  await stream.publish("later", { key: "a0" });
+  assertEquals(
+    (await many).outcomes.map(({ status }) => status),
+    bad.flatMap(() => ["fulfilled", "fulfilled", "rejected"]),
+  );
+  const texts = (await stream.read()).records.map((record) => record.text());
+  assertEquals(texts, ["a0", "b0", "a1", "b1", "a2", "b2", "later"]);
+});
+
+for (const [before, after] of [[1, 4], [4, 3]] as const) {
+  Deno.test(`publishMany routes each key after ${before} shards became ${after}`, async () => {
+    await using folder = await temporaryFolder();
+    const file = `${folder.path}/catalog.json`;
+    await Deno.writeTextFile(file, JSON.stringify(catalogOf(before)));
+    await using broker = await DevBroker.start({ durable: true, catalog: file });
+    await using client = await connectTo(broker);
+    await using observer = await connectTo(broker, { reconnect: { attempts: 1 } });
+    await client.stream("mail").routing();
+    for (const counts of [[], [after]]) {
+      await Deno.writeTextFile(file, JSON.stringify(catalogOf(...counts)));
+      await broker.reloadCatalog();
+      const count = () => observer.stream("mail").routing().then(({ shards }) => shards, () => 0);
+      await poll(async () => await count() === (counts[0] ?? 0));
+    }
+    const outcomes = await client.stream("mail").publishMany(RECORDS);
+    await assertPlaced(observer.stream("mail"), after, outcomes);
+  });
+}
