@@ -23,6 +23,8 @@ export interface GroupScope {
   readonly enableOnEnd?: ((options: CallOptions) => Promise<unknown>) | undefined;
   /** Set once a handler has loaded its job's steps, so that polls ask for those. */
   hasSteps?: true;
+  /** Set once a handler has needed the time of its job's add, so that polls ask for it. */
+  needsAddedTimes?: true;
 }
 
 export function groupFields({ tenant, group, route }: GroupScope, shard: number): GroupFields {

@@ -36,6 +36,12 @@ export function environmentVariable(_name: string): string | undefined {
   return undefined;
 }
 
+/** The SHA-256 of a text, in hex. */
+export async function sha256Hex(text: string): Promise<string> {
+  const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text));
+  return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
 /** Monotonic time in milliseconds. */
 export function monotonicMs(): number {
   return performance.now();

@@ -3,6 +3,7 @@
 // bundles use `browser_runtime.ts`.
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
@@ -79,6 +80,11 @@ export function readTextFileSync(path: string | URL): string {
 /** One variable of the environment; needs `--allow-env` for it. */
 export function environmentVariable(name: string): string | undefined {
   return isDeno ? Deno.env.get(name) : process.env[name];
+}
+
+/** The SHA-256 of a short text, in hex. Web Crypto would hand each one to another thread. */
+export function sha256Hex(text: string): Promise<string> {
+  return Promise.resolve(createHash("sha256").update(text).digest("hex"));
 }
 
 /** Monotonic time in milliseconds. */
