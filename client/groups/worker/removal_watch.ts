@@ -10,7 +10,7 @@ import { monotonicMs } from "../../runtime/runtime.ts";
 import type { Offset } from "../../types.ts";
 import type { HeldClaim } from "../claim_types.ts";
 
-/** Interval between checks of whether a new group has a position yet. */
+/** The least interval between two background requests for a group's position. */
 const POLL_MS = 1000;
 
 /** A group's position, as reported by a broker. */
@@ -64,17 +64,20 @@ export class RemovalWatch {
     if (seen.position === null) this.#lookLater(shard, seen);
     else if (claims.some((claim) => isBehind(claim, seen.position!, newest))) {
       await this.#check(shard, seen, claims);
-    }
+    } else if (claims[0]?.isOrdered) this.#lookLater(shard, seen);
     return claims;
   }
 
-  /** Asks the broker in the background whether the new group has a position in the shard yet. */
+  /**
+   * Asks the broker in the background for the group's position: until a new group has one, and for
+   * as long as an ordered group delivers, since only the position shows that one starting again.
+   */
   #lookLater(shard: number, seen: SeenShard): void {
     const nowMs = monotonicMs();
     if (seen.newest < 0n || nowMs - seen.lookedMs < POLL_MS) return;
     seen.lookedMs = nowMs;
     this.#positionOf(shard).then((reported) => {
-      if (seen.position === null) Object.assign(seen, reported);
+      if (seen.position === null || reported.position !== null) Object.assign(seen, reported);
     }, () => undefined);
   }
 

@@ -58,3 +58,18 @@ Deno.test("a lagging subject of an ordered group costs no request for the positi
   assertEquals(await requestsIf(true), 1, "only the request for the first position");
   assertEquals(await requestsIf(false), 3);
 });
+
+Deno.test("an ordered group that was first seen at offset 0 is still found deleted", async () => {
+  let position: bigint | null = 0n;
+  const watch = new RemovalWatch("ns/orders/g", () => Promise.resolve({ position, broker: "b1" }));
+  const polled = (offset: bigint) => {
+    const claim = { offset, attempts: 1, isOrdered: true, release: () => Promise.resolve() };
+    return watch.poll(0, () => Promise.resolve([claim as unknown as HeldClaim]));
+  };
+  await polled(0n);
+  await new Promise((resolve) => setTimeout(resolve, 1050));
+  position = 40n;
+  await polled(50n);
+  position = null;
+  assertEquals((await assertRejects(() => polled(0n), FelixError)).code, "group_removed");
+});
