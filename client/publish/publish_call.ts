@@ -50,7 +50,7 @@ export type PublishCall = Call<PublishWork, FrameResult>;
 export type PublishRequest =
   & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
   & Partial<
-    Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated" | "isMixed">
+    Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated">
   >;
 
 /** The contents of one publish frame. */
@@ -61,7 +61,10 @@ export class PublishWork implements CallWork, BudgetWaiter {
   blocks: RecordBlocks | null;
   /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
-  /** Whether it has several keys, so that every broker must refuse it for a stale shard count. */
+  /**
+   * Whether it may have several keys, so that every broker must refuse it for a stale shard count.
+   * Without an ack that refusal would lose the records.
+   */
   readonly isMixed: boolean;
   /** Fetches the shard count if `staysTogether` cannot be judged without it. */
   readonly lookUp: (() => Promise<unknown> | null) | undefined;
@@ -102,7 +105,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.blocks = request.blocks;
     this.ack = request.ack;
     this.staysTogether = request.staysTogether;
-    this.isMixed = request.isMixed ?? false;
+    this.isMixed = request.staysTogether !== undefined && request.ack !== 0;
     this.lookUp = request.lookUp;
     this.checks = request.checks;
     this.isDeduplicated = request.isDeduplicated ?? false;

@@ -2,7 +2,7 @@
 // shard of its key, in order, and fails only for its own key's sake.
 
 import type { FelixClient, PublishResult, StreamHandle } from "@felix/client";
-import { PublishManyError } from "@felix/client/errors";
+import { FelixError, PublishManyError } from "@felix/client/errors";
 import { shardForKey } from "@felix/wire";
 import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
@@ -83,22 +83,48 @@ Deno.test("a refused key of publishMany fails alone, and the rest keeps its orde
   assertEquals(texts, ["a0", "b0", "a1", "b1", "a2", "b2", "later"]);
 });
 
+/** Runs `check` with a client that knows `before` shards of a stream that now has `after`. */
+async function withStaleCount(
+  before: number,
+  after: number,
+  check: (stale: StreamHandle, current: StreamHandle) => Promise<void>,
+): Promise<void> {
+  await using folder = await temporaryFolder();
+  const file = `${folder.path}/catalog.json`;
+  await Deno.writeTextFile(file, JSON.stringify(catalogOf(before)));
+  await using broker = await DevBroker.start({ durable: true, catalog: file });
+  await using client = await connectTo(broker);
+  await using observer = await connectTo(broker, { reconnect: { attempts: 1 } });
+  await client.stream("mail").routing();
+  for (const counts of [[], [after]]) {
+    await Deno.writeTextFile(file, JSON.stringify(catalogOf(...counts)));
+    await broker.reloadCatalog();
+    const count = () => observer.stream("mail").routing().then(({ shards }) => shards, () => 0);
+    await poll(async () => await count() === (counts[0] ?? 0));
+  }
+  await check(client.stream("mail"), observer.stream("mail"));
+}
+
 for (const [before, after] of [[1, 4], [4, 3]] as const) {
   Deno.test(`publishMany routes each key after ${before} shards became ${after}`, async () => {
-    await using folder = await temporaryFolder();
-    const file = `${folder.path}/catalog.json`;
-    await Deno.writeTextFile(file, JSON.stringify(catalogOf(before)));
-    await using broker = await DevBroker.start({ durable: true, catalog: file });
-    await using client = await connectTo(broker);
-    await using observer = await connectTo(broker, { reconnect: { attempts: 1 } });
-    await client.stream("mail").routing();
-    for (const counts of [[], [after]]) {
-      await Deno.writeTextFile(file, JSON.stringify(catalogOf(...counts)));
-      await broker.reloadCatalog();
-      const count = () => observer.stream("mail").routing().then(({ shards }) => shards, () => 0);
-      await poll(async () => await count() === (counts[0] ?? 0));
-    }
-    const outcomes = await client.stream("mail").publishMany(RECORDS);
-    await assertPlaced(observer.stream("mail"), after, outcomes);
+    await withStaleCount(before, after, async (stale, current) => {
+      await assertPlaced(current, after, await stale.publishMany(RECORDS));
+    });
   });
 }
+
+Deno.test("a batch or batcher with a stale shard count puts no key in a wrong shard", async () => {
+  const publishers = [
+    (stream: StreamHandle) => stream.publishBatch(RECORDS),
+    async (stream: StreamHandle) => {
+      await using batcher = stream.batcher();
+      await Promise.all(RECORDS.map(({ key, payload }) => batcher.add(payload, key)));
+    },
+  ];
+  for (const publish of publishers) {
+    await withStaleCount(1, 4, async (stale, current) => {
+      await assertRejects(() => publish(stale), FelixError, "shard count has changed");
+      assertEquals((await current.read({ last: 1 })).records, []);
+    });
+  }
+});
