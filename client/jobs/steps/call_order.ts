@@ -2,8 +2,9 @@
 // turn of the event loop, in the order of their stored entries. Everything that the handler does in
 // response happens before the next one, so a replay takes the same branches as the first run.
 
-import { backgroundTimeout, nextTurn } from "../../runtime/runtime.ts";
+import { backgroundTimeout } from "../../runtime/runtime.ts";
 import { startTimeout } from "../../internal/timeout.ts";
+import type { SharedTurns } from "./shared_turns.ts";
 
 /** While steps run, a call that waits for children checks this often, at first. */
 const FIRST_CHECK_MS = 1000;
@@ -57,6 +58,7 @@ type Ranked = Extract<State, { rank: number }>;
 /** The unsettled calls of one run. */
 export class CallOrder {
   readonly #calls = new Set<Call>();
+  readonly #turns: SharedTurns;
   readonly #nowMs: () => number;
   readonly #onIdle: (waits: readonly Wait[]) => number;
   /** Whether the handler may still be responding to the last call that settled. */
@@ -72,7 +74,8 @@ export class CallOrder {
    * `onIdle` is called, maybe repeatedly, while no call can settle until a wait ends. It returns
    * the Unix time at which it wants to be called again.
    */
-  constructor(nowMs: () => number, onIdle: (waits: readonly Wait[]) => number) {
+  constructor(turns: SharedTurns, nowMs: () => number, onIdle: (waits: readonly Wait[]) => number) {
+    this.#turns = turns;
     this.#nowMs = nowMs;
     this.#onIdle = onIdle;
     this.#beginTurn();
@@ -202,7 +205,7 @@ export class CallOrder {
 
   #beginTurn(): void {
     this.#isInTurn = true;
-    nextTurn(() => {
+    this.#turns.next(() => {
       this.#isInTurn = false;
       this.#advance();
     });

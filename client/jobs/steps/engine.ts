@@ -12,5 +12,6 @@ export { RunningJob } from "../running_job.ts";
 export { decodeSteps, encodeStep } from "../step_format.ts";
 export type { HandlerRun } from "./handler_run.ts";
 export { encodeSent } from "./sent_value.ts";
+export { SharedTurns } from "./shared_turns.ts";
 export { StoredErrors } from "./stored_value.ts";
 export { nextTurn } from "../../runtime/runtime.ts";

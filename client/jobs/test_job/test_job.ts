@@ -5,7 +5,7 @@ import type { HandlerJob, StepContext, StepOptions, WorkOptions } from "@felix/c
 import { InvalidArgumentError } from "@felix/client/errors";
 import { backoffDelay, DEFAULT_BACKOFF, describeError } from "@felix/client/internal";
 import { finalHandler, finalOptions } from "@felix/client/internal";
-import { encode, JobRunner, RunningJob, StoredErrors } from "@felix/client/internal";
+import { encode, JobRunner, RunningJob, SharedTurns, StoredErrors } from "@felix/client/internal";
 import type { HandlerRun, WorkerJob } from "@felix/client/internal";
 import { createHash } from "node:crypto";
 import { clearInterval, setInterval } from "node:timers";
@@ -132,7 +132,8 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
   const retryDelayMs = (_job: unknown, _meta: unknown, attempts: number): Promise<number> =>
     Promise.resolve(backoffDelay(link, DEFAULT_BACKOFF, attempts));
   const lingersMs = new Map();
-  const memory = { link, errors, maxAttempts: ATTEMPTS, retryDelayMs, lingersMs, skipWait };
+  const turns = new SharedTurns();
+  const memory = { link, errors, turns, maxAttempts: ATTEMPTS, retryDelayMs, lingersMs, skipWait };
   const held = store.claim(new Uint8Array(0), false);
   follow(held, options.signal);
   const job = new RunningJob(memory, held);
