@@ -44,7 +44,8 @@ export async function claim(
 ): Promise<{ got: string; token: number }> {
   const group = world.group();
   const worker = { id, token: group.nextToken(), free, isDurable: true };
-  const records = await group.poll({ ...PLAIN_POLL, maxRecords, waitMs, worker });
+  const holder = { ...PLAIN_POLL.holder, worker: id };
+  const records = await group.poll({ ...PLAIN_POLL, maxRecords, waitMs, holder, worker });
   return { got: textOf(records), token: worker.token };
 }
 
