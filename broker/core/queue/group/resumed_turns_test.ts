@@ -14,13 +14,17 @@ Deno.test("every job that has a slot keeps running, although all resume at once"
     countsOnlyRunning: fc.boolean(),
     isScarce: fc.boolean(),
     slots: fc.integer({ min: 1, max: 3 }),
+    isReserved: fc.boolean(),
   });
-  await fc.assert(fc.property(scenes, ({ keys, perKey, countsOnlyRunning, isScarce, slots }) => {
+  await fc.assert(fc.property(scenes, (scene) => {
+    const { keys, perKey, countsOnlyRunning, isScarce, slots, isReserved } = scene;
+    let nowMs = 0;
     const start = { committed: 0, inheritedBelow: 0, owed: [], maxAttempts: 5, maxInFlight: 99 };
     const tracker = new GroupTracker(start, {
       changed() {},
       trimmed() {},
       mayPostpone: () => !isScarce,
+      reservationOf: () => isReserved ? { worker: 2, untilMs: nowMs + 3 } : undefined,
     });
     tracker.setRules({ attempts: undefined, concurrency: Infinity, perKey, countsOnlyRunning });
     keys.forEach((key, at) => tracker.subqueues?.place(at, key && Uint8Array.of(key), 0, false));
@@ -31,7 +35,7 @@ Deno.test("every job that has a slot keeps running, although all resume at once"
       others.filter((other) => keys[other] === keys[at]).length < (perKey ?? Infinity);
     const running: number[] = [];
     const ranLate = new Set<number>();
-    for (let nowMs = 0; nowMs < 1200; nowMs++) {
+    for (; nowMs < 1200; nowMs++) {
       const [claimed] = tracker.claim({ ...request, nowMs, token: 1 }).claims;
       if (claimed !== undefined) {
         assert(hasSlot(claimed.offset, running));
@@ -39,7 +43,8 @@ Deno.test("every job that has a slot keeps running, although all resume at once"
         if (nowMs >= 1000) ranLate.add(claimed.offset);
       }
       if (claimed !== undefined && running.length < slots) continue;
-      tracker.park({ offset: running.shift()! }, { delayMs: 1, wakes: 0 }, nowMs);
+      const offset = running.shift();
+      if (offset !== undefined) tracker.park({ offset }, { delayMs: 1, wakes: 0 }, nowMs);
     }
     tracker.verify();
     const all = [...keys.keys()];

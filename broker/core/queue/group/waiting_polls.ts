@@ -1,5 +1,5 @@
-// The long polls of one group. A waiting poll uses no CPU. When there is work, only one poll is
-// woken: that of the preferred worker, or else the oldest. It wakes the next one if work remains.
+// The long polls of one group. A waiting poll uses no CPU. When there is work, only the oldest
+// poll is woken, which wakes the next one if work remains. A reserved job wakes its worker's poll.
 
 import type { GroupEnvironment } from "../shared/group_environment.ts";
 
@@ -10,9 +10,9 @@ const MAX_TIMER_MS = 86_400_000;
 export interface Awaited {
   /** Whether a poll might find a record to deliver now. */
   hasWork(): boolean;
-  /** The worker whose poll should be woken first, if it has one. */
-  preferredWorker(): number | undefined;
-  /** No claim or back-off lapses before this time. */
+  /** The workers for which jobs are reserved. Those jobs are no work for `hasWork`. */
+  awaitedWorkers(): Iterable<number>;
+  /** No claim, back-off or reservation lapses before this time. */
   nextLapseMs(): number;
   /**
    * Earliest time at which a record's last attempt can expire. The record must then be
@@ -29,7 +29,7 @@ export class WaitingPolls {
   readonly #awaited: Awaited;
   readonly #wakes = new Set<(isWork: boolean) => void>();
   /** The latest of `#wakes` of each worker. It may have been woken since. */
-  readonly #byWorker = new Map<number | undefined, (isWork: boolean) => void>();
+  readonly #byWorker = new Map<number, (isWork: boolean) => void>();
   /** The polls that their own rate holds back, which work must not wake. */
   readonly #throttled = new Set<(isWork: boolean) => void>();
   #lapse: { readonly atMs: number; readonly cancel: () => void } | null = null;
@@ -44,6 +44,11 @@ export class WaitingPolls {
 
   get size(): number {
     return this.#wakes.size + this.#throttled.size;
+  }
+
+  /** Whether a poll of `worker` is waiting, or has just been woken. */
+  has(worker: number): boolean {
+    return this.#byWorker.has(worker);
   }
 
   /**
@@ -67,12 +72,15 @@ export class WaitingPolls {
     const polls = throttledMs > 0 ? this.#throttled : this.#wakes;
     polls.add(resolve);
     if (worker !== undefined) this.#byWorker.set(worker, resolve);
+    this.#wakeAwaited();
     this.#armLapse();
     const isWork = await promise;
     cancel();
     stopWaiting.removeEventListener("abort", stop);
     polls.delete(resolve);
-    if (this.#byWorker.get(worker) === resolve) this.#byWorker.delete(worker);
+    if (worker !== undefined && this.#byWorker.get(worker) === resolve) {
+      this.#byWorker.delete(worker);
+    }
     if (this.#wakes.size === 0) {
       this.#disarm();
       this.#armLapse();
@@ -92,9 +100,9 @@ export class WaitingPolls {
 
   /** Call after an append, a poll or a new setting; wakes one poll if there is work. */
   changed(): void {
+    this.#wakeAwaited();
     if (this.#wakes.size > 0 && this.#awaited.hasWork()) {
-      const own = this.#wakes.size > 1 && this.#byWorker.get(this.#awaited.preferredWorker());
-      const first = own && this.#wakes.has(own) ? own : this.#wakes.values().next().value!;
+      const first = this.#wakes.values().next().value!;
       this.#wakes.delete(first);
       first(true);
     }
@@ -122,6 +130,14 @@ export class WaitingPolls {
     this.#transitions = 0;
     do this.changed(); while (--polls > 0);
   };
+
+  #wakeAwaited(): void {
+    if (this.#byWorker.size === 0) return;
+    for (const worker of this.#awaited.awaitedWorkers()) {
+      const wake = this.#byWorker.get(worker);
+      if (wake !== undefined && this.#wakes.delete(wake)) wake(true);
+    }
+  }
 
   #disarm(): void {
     this.#lapse?.cancel();
