@@ -5,21 +5,15 @@ import { readCommandLine, type RunOptions } from "./runner.ts";
 
 /** Maps NAME in `deno task bench NAME` to its module. No name may be a prefix of a row name. */
 export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
-  ...["queue", "copies", "compare", "everyday", "http", "kafka", "mirror", "output", "workflows"]
+  ...["copies", "compare", "everyday", "http", "kafka", "output", "workflows"]
     .map((name) => [name, `${name}/main.ts`] as const),
-  ["backup", "backup.ts"],
   ["bullmq", "bullmq.ts"],
   ["chat", "chat/main.ts"],
   ["subjects", "subjects/main.ts"],
   ["views", "subjects/views.ts"],
-  ["compaction", "compaction.ts"],
-  ["event-sources", "http/event_sources.ts"],
-  ["erasure", "erasure.ts"],
-  ["eviction", "eviction.ts"],
   ["memory-limit", "memory_limit.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["idle-queues", "queue/idle_queues.ts"],
-  ["cache-memory", "../cluster/cache_memory.ts"],
   ["cache-start", "../cluster/cache_start.ts"],
   ["failover", "failover/main.ts"],
   ["scale", "../cluster/replication/scale.ts"],

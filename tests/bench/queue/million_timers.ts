@@ -5,9 +5,11 @@
 import { connectTo } from "../../support/dev_client.ts";
 import { sleep } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
-import { bulks } from "./job.ts";
 
 const TIMERS = 1_000_000;
+const BULK = 500;
+/** The data of a job, which takes 256 bytes as JSON. */
+const DATA = { text: "x".repeat(245) };
 const DAY_MS = 86_400_000;
 /** Wait before each memory reading, long enough for the runtime to release unused memory. */
 const REST_MS = 30_000;
@@ -23,8 +25,9 @@ const report = async (when: string): Promise<void> => {
 
 {
   await using client = await connectTo(broker, { transport: "tcp" });
-  for (const bulk of bulks(0, TIMERS)) {
-    const jobs = bulk.map((data) => ({ data, delayMs: DAY_MS * (1 + Math.random()) }));
+  for (let added = 0; added < TIMERS; added += BULK) {
+    const later = () => ({ data: DATA, delayMs: DAY_MS * (1 + Math.random()) });
+    const jobs = Array.from({ length: BULK }, later);
     await client.queue("events").addMany(jobs);
   }
 }

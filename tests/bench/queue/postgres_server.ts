@@ -1,4 +1,4 @@
-// Starts a PostgreSQL server with default settings for one measurement. PostgreSQL refuses to run
+// Starts a PostgreSQL server with default settings for one run. PostgreSQL refuses to run
 // as root, so under root it runs as `nobody`. Its temporary data folder is removed when it stops.
 
 import { poll } from "../../support/poll.ts";
