@@ -29,7 +29,7 @@ function fixture() {
   return { requests, wait, sent: () => requests.map(({ offsets }) => offsets) };
 }
 
-Deno.test("waits that begin in one turn share a request, which a later one leaves alone", async () => {
+Deno.test("waits of one turn share a request, which a later wait leaves alone", async () => {
   const { requests, wait, sent } = fixture();
   const first = [wait(0), wait(1), wait(2)];
   await turn();

@@ -40,7 +40,7 @@ Deno.test("32 durable puts that arrive together over TCP take one fsync", async 
   await stream.finish();
 });
 
-Deno.test("the first of many lookups over TCP are answered while the others are served", async () => {
+Deno.test("the first of many lookups are answered while the others are served", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const { port, ca, token, tenant, namespace } = broker;
   const target = { port, ca, token, tenant, namespace, transport: tcpTransport };

@@ -135,7 +135,7 @@ export class Audience implements AsyncDisposable {
 }
 
 /** The process id of a server's broker. */
-export function brokerPid(machines: Machines, id: number): number {
+function brokerPid(machines: Machines, id: number): number {
   return Number(/started the broker, pid (\d+)/.exec(machines.log(id))![1]);
 }
 

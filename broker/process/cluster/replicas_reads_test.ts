@@ -30,7 +30,7 @@ function publisher() {
 /** Reads the offsets and times of all records on a broker, and its end offset. */
 async function read(broker: Broker) {
   const shard = shardOf(broker);
-  const page = await confirmed(shard, readPage(shard, ALL));
+  const page = await confirmed(shard, Promise.resolve(readPage(shard, ALL)));
   if (page.kind !== "page") throw new TypeError(page.kind);
   const records = page.records.map(({ offset, timestampMicros }) => [offset, timestampMicros]);
   return [...records, page.next];

@@ -5,10 +5,10 @@ import fc from "fast-check";
 import { Buffer } from "node:buffer";
 import { RecentValues, RING_BYTES } from "./recent_values.ts";
 
-Deno.test("a read returns the bytes that its log added at that offset, or nothing", () => {
+Deno.test("a read returns the bytes that its log added at that offset, or nothing", async () => {
   const length = fc.oneof(fc.nat(300), fc.nat(RING_BYTES / 8 + 9000));
   const write = fc.record({ log: fc.nat(2), step: fc.constantFrom(1, 1567, 4096), length });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 80, size: "max" }), (writes) => {
       const recent = new RecentValues();
       const logs = [0, 1, 2].map(() => ({ number: recent.nextLog(), offset: 0 }));
