@@ -73,8 +73,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the final runs of a job share an idempotency key",
     file: "../client/jobs/running_job.ts",
-    from: "Promise.resolve(ending.finished_ms)",
-    to: "Promise.resolve(0n)",
+    from: "ending ? ending.finished_ms :",
+    to: "ending ? 0n :",
     profile: "endings and output of every kind",
   },
   {
