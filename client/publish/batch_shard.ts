@@ -29,6 +29,16 @@ function selectorsOf({ records, subject }: RoutedBatch): Set<ReturnType<typeof s
   return selectors;
 }
 
+/** Whether `selectorsOf` has more than one, found without looking at every record. */
+function hasSeveralSelectors({ records, subject }: RoutedBatch): boolean {
+  let first: ReturnType<typeof selectorOf>;
+  for (const record of records) {
+    const selector = selectorOf(record) ?? subject;
+    if (selector !== undefined && selector !== (first ??= selector)) return true;
+  }
+  return false;
+}
+
 /** Whether the records select different shards; false while the shard count is unknown. */
 export function spansShards(route: Route, batch: RoutedBatch): boolean {
   if ((route.shardCount ?? 1) === 1) return false;
@@ -64,7 +74,7 @@ export function publishTogether<Result>(
   context: Context,
   route: Route,
   batch: RoutedBatch,
-  send: (together: Pick<PublishRequest, "staysTogether" | "lookUp">) => Promise<Result>,
+  send: (together: Pick<PublishRequest, "staysTogether" | "lookUp" | "isMixed">) => Promise<Result>,
 ): Promise<Result> {
   checkBatchShard(context, route, batch);
   const checkedCount = route.shardCount;
@@ -72,8 +82,9 @@ export function publishTogether<Result>(
   const own = { ...batch, records: [...batch.records] };
   let isSplit = false;
   const sent = send({
+    isMixed: hasSeveralSelectors(own),
     lookUp: () =>
-      route.shardCount === null && selectorsOf(own).size > 1 ? askRouting(context, route) : null,
+      route.shardCount === null && hasSeveralSelectors(own) ? askRouting(context, route) : null,
     staysTogether: () => {
       isSplit = route.shardCount !== checkedCount && spansShards(route, own);
       return !isSplit;

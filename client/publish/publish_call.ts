@@ -50,7 +50,7 @@ export type PublishCall = Call<PublishWork, FrameResult>;
 export type PublishRequest =
   & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
   & Partial<
-    Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated">
+    Pick<PublishWork, "staysTogether" | "lookUp" | "checks" | "isDeduplicated" | "isMixed">
   >;
 
 /** The contents of one publish frame. */
@@ -62,8 +62,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
   /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
   /**
-   * Whether it may have several keys, so that every broker must refuse it for a stale shard count.
-   * Without an ack that refusal would lose the records.
+   * Whether it has several keys and an ack, so that every broker must refuse it for a stale shard
+   * count. It then fails, since later calls may have been stored.
    */
   readonly isMixed: boolean;
   /** Fetches the shard count if `staysTogether` cannot be judged without it. */
@@ -105,7 +105,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.blocks = request.blocks;
     this.ack = request.ack;
     this.staysTogether = request.staysTogether;
-    this.isMixed = request.staysTogether !== undefined && request.ack !== 0;
+    this.isMixed = request.ack !== 0 && (request.isMixed ?? false);
     this.lookUp = request.lookUp;
     this.checks = request.checks;
     this.isDeduplicated = request.isDeduplicated ?? false;

@@ -1,13 +1,13 @@
 // Decides which keys of a `publishMany` share a frame (spec/client.md §5.7). Rule: keys share one
 // only if no broker can refuse one of them and accept another, so a key never fails for another's
-// sake, and none is sent again behind a later call.
+// sake.
 
 import { DENO_FEATURE_MIXED_KEYS } from "@felix/wire/internal";
 import type { BrokerSet } from "../connection/broker_set.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { isBytes } from "../internal/realm.ts";
-import type { Route } from "../routing/route.ts";
 import type { AckMode } from "../types.ts";
+import type { PublishScope } from "./publish_call.ts";
 import type { PublishOptions } from "./publish_options.ts";
 import { hasFields, type KeyedRecord, type RecordFields } from "./record_blocks.ts";
 
@@ -22,9 +22,9 @@ export interface KeyRecords {
   readonly places: number[];
 }
 
-/** The stream's routing, and the most bytes of a frame with several keys. */
+/** The stream, and the most bytes of a frame with several keys. */
 export interface Sharing {
-  readonly route: Route;
+  readonly scope: Pick<PublishScope, "route" | "begun" | "settled">;
   readonly maxBytes: number;
 }
 
@@ -47,7 +47,7 @@ export function sharedFrameBytes(
 export function framesOf(
   records: readonly KeyedRecord[],
   keys: Iterable<KeyRecords>,
-  { route, maxBytes }: Sharing,
+  { scope: { route }, maxBytes }: Sharing,
 ): KeyRecords[][] {
   const frames: KeyRecords[][] = [];
   /** By shard, the frame that may take more keys. */

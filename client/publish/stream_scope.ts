@@ -19,6 +19,9 @@ export class StreamScope<Call, Queue> {
   readonly starting: Deque<Call> = new Deque();
   /** Set once a broker could not store this stream's headers; stops the trace context header. */
   refusedHeaders = false;
+  /** How many publishes have begun, and how many of those have settled. */
+  begun = 0;
+  settled = 0;
   readonly #queues = new Map<number | null, Queue>();
 
   constructor(tenant: string, route: Route) {

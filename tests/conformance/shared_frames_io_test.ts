@@ -128,3 +128,31 @@ Deno.test("a batch or batcher with a stale shard count puts no key in a wrong sh
     });
   }
 });
+
+Deno.test("after a recreation, no record of a key is stored behind a later one", async () => {
+  const record = (payload: string) => ({ key: "a", payload });
+  const firstCalls = {
+    many: (stream: StreamHandle) => stream.publishMany([record("1"), ...RECORDS]),
+    batch: (stream: StreamHandle) => stream.publishBatch([record("0"), record("1")]),
+    async batcher(stream: StreamHandle) {
+      const batcher = stream.batcher();
+      await Promise.all([batcher.add("0", "a"), batcher.add("1", "a"), batcher.flush()]);
+    },
+  };
+  const expected = { many: ["2"], batch: ["0", "1", "2"], batcher: ["0", "1", "2"] };
+  for (const [name, first] of Object.entries(firstCalls)) {
+    await withStaleCount(2, 4, async (stale, current) => {
+      const [outcome] = await Promise.allSettled([first(stale), stale.publish("2", { key: "a" })]);
+      assertEquals(outcome.status, name === "many" ? "rejected" : "fulfilled");
+      const shard = shardForKey(new TextEncoder().encode("a"), 4, "modulo");
+      const texts = (await current.read({ shard })).records.map((each) => each.text());
+      assertEquals(texts, expected[name as keyof typeof expected]);
+    });
+  }
+});
+
+Deno.test("a publishMany without retries routes each key after a recreation", async () => {
+  await withStaleCount(1, 4, async (stale, current) => {
+    await assertPlaced(current, 4, await stale.publishMany(RECORDS, { retrySafe: false }));
+  });
+});
