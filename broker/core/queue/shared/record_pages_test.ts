@@ -1,8 +1,20 @@
-// Tests how many log reads concurrent polls cause.
+// Tests how many log reads polls and lookups cause.
 
 import { assert, assertEquals } from "@std/assert";
 import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, claim, job } from "../testing/job_fixture.ts";
+
+/** Counts the records that are read from the stream's log from now on. */
+function countReads({ log }: GroupWorld): { records: number } {
+  const counter = { records: 0 };
+  const read = log.read.bind(log);
+  log.read = async (start, limits) => {
+    const page = await read(start, limits);
+    counter.records += page.records.length;
+    return page;
+  };
+  return counter;
+}
 
 Deno.test("concurrent polls share one read of the log", async () => {
   const world = await GroupWorld.open(100, { log: { maxRecordsPerRead: 40 } });
@@ -27,15 +39,9 @@ Deno.test("jobs that priorities scatter over the log are not read with their pag
   );
   await world.restart();
   await claim(world, 1);
-  let records = 0;
-  const read = world.log.read.bind(world.log);
-  world.log.read = async (start, limits) => {
-    const page = await read(start, limits);
-    records += page.records.length;
-    return page;
-  };
+  const read = countReads(world);
   await claim(world, 30);
-  assert(records <= 30, `${records} records were read`);
+  assert(read.records <= 30, `${read.records} records were read`);
   await world.close();
 });
 
@@ -43,13 +49,7 @@ Deno.test("lookups among a thousand jobs do not read their pages again and again
   const world = await GroupWorld.open(0);
   await add(world, ...Array.from({ length: 1000 }, () => job("x".repeat(250))));
   await world.restart();
-  let records = 0;
-  const read = world.log.read.bind(world.log);
-  world.log.read = async (start, limits) => {
-    const page = await read(start, limits);
-    records += page.records.length;
-    return page;
-  };
+  const read = countReads(world);
   const lookUpAll = async () => {
     for (let at = 0; at < 1000; at++) {
       await world.groups.queries.get(world.group(), at * 7919 % 1000);
@@ -57,9 +57,9 @@ Deno.test("lookups among a thousand jobs do not read their pages again and again
   };
   await lookUpAll();
   await lookUpAll();
-  records = 0;
+  read.records = 0;
   await lookUpAll();
-  assertEquals(records, 0);
+  assertEquals(read.records, 0);
   world.groups.tidy();
   assertEquals(world.jobEnvironment.aheadBytes, 0);
   await world.close();
