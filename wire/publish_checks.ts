@@ -8,7 +8,7 @@ import type { PublishIds } from "./messages/messages_publish.ts";
 export const DENO_FEATURE_CHECKED_PUBLISHES = 0x100;
 /** Bit of `deno_features`: no acked publish overtakes one that a change of leader has refused. */
 export const DENO_FEATURE_PUBLISH_FENCES = 0x800;
-/** Bit of `deno_features`: a standalone broker checks a `publish_width` that has `mixed`. */
+/** Bit of `deno_features`: the broker follows the `check` of a `publish_width`. */
 export const DENO_FEATURE_MIXED_KEYS = 0x8000;
 
 /** Whether a refusal with this code makes the broker refuse the shard's later publishes. */

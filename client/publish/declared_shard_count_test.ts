@@ -4,20 +4,23 @@ import { ByteWriter, decodeMessage, HEADER_BYTES, type PublishWidthMessage } fro
 import { assertEquals } from "@std/assert";
 import { DeclaredShardCount } from "./publish_frame.ts";
 
-Deno.test("a batch of one key is never sent under an earlier batch's `mixed`", () => {
+Deno.test("a batch of one key is never sent under an earlier batch's `all`", () => {
   const route = { shardCount: 2 as number | null, mapping: "modulo" };
   const scope = { tenant: "t1", namespace: "default", stream: "mail", route };
   const declared = new DeclaredShardCount();
-  const declare = (isMixed: boolean) => {
+  const declare = (check: "acked" | "all") => {
     const out = new ByteWriter();
-    declared.declare(out, scope as never, isMixed);
+    declared.declare(out, scope as never, check);
     if (out.length === 0) return null;
     const message = decodeMessage(out.written().subarray(HEADER_BYTES)) as PublishWidthMessage;
-    return [message.shards, message.mixed ?? false];
+    return [message.shards, message.check];
   };
-  assertEquals([declare(true), declare(true), declare(false)], [[2, true], null, [2, false]]);
-  declare(true);
+  assertEquals([declare("all"), declare("all"), declare("acked")], [[2, "all"], null, [
+    2,
+    "acked",
+  ]]);
+  declare("all");
   // A refusal makes the client forget the count.
   route.shardCount = null;
-  assertEquals([declare(false), declare(false)], [[2, false], null]);
+  assertEquals([declare("acked"), declare("acked")], [[2, "acked"], null]);
 });

@@ -121,7 +121,7 @@ export class ProducerStream implements ChannelUser {
     }
     batch.call.sentMs = monotonicMs();
     batch.call.requestId = this.#nextId++;
-    if (key !== null) this.#shardCount?.declare(out, this.#scope);
+    if (key !== null) this.#shardCount?.declare(out, this.#scope, "acked");
     if (this.#binary && shard === 0) {
       const blocks = blocksFor(batch.content, this.#channel);
       const requestId = batch.call.requestId;

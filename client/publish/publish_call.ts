@@ -30,6 +30,8 @@ export interface CallQueue {
   enqueue(call: PublishCall): void;
   /** Takes a call out, if it is in the queue. */
   remove(call: PublishCall): void;
+  /** Takes out the calls that are not in flight. */
+  takeUnsent(): PublishCall[];
   /** Sends nothing until all answers have arrived, and then begins again with the first call. */
   stop(): void;
   /** Notes that the connection was lost, or that the leader may have changed. */
@@ -61,10 +63,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
   blocks: RecordBlocks | null;
   /** For records with several keys: whether they all still map to one shard. */
   readonly staysTogether: (() => boolean) | undefined;
-  /**
-   * Whether it has several keys and an ack, so that every broker must refuse it for a stale shard
-   * count. It then fails, since later calls may have been stored.
-   */
+  /** Whether it has several keys, so that no broker can route it by another shard count. */
   readonly isMixed: boolean;
   /** Fetches the shard count if `staysTogether` cannot be judged without it. */
   readonly lookUp: (() => Promise<unknown> | null) | undefined;
@@ -85,8 +84,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
   /** Its neighbours in the queue's list. */
   previous: PublishCall | null = null;
   next: PublishCall | null = null;
-  /** The stream's shard count when the queue was chosen. */
-  shardCount: number | null = null;
+  /** Its place in the order of the stream's calls. */
+  number = 0;
   /** When its back-off ends, on the monotonic clock. */
   retryAtMs = 0;
   readonly #admitted: (work: PublishWork) => void;
@@ -105,7 +104,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.blocks = request.blocks;
     this.ack = request.ack;
     this.staysTogether = request.staysTogether;
-    this.isMixed = request.ack !== 0 && (request.isMixed ?? false);
+    this.isMixed = request.isMixed ?? false;
     this.lookUp = request.lookUp;
     this.checks = request.checks;
     this.isDeduplicated = request.isDeduplicated ?? false;

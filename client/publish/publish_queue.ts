@@ -24,7 +24,7 @@ export interface QueueHost {
   /** Counts a failure to open a publish stream as an attempt of the waiting calls. */
   bindFailed(queue: PublishQueue, error: unknown): void;
   /** Takes a call out of its queue if a new shard count requires that. Returns whether it did. */
-  reroute(call: PublishCall): boolean;
+  holdsBack(call: PublishCall): boolean;
 }
 
 type State =
@@ -113,6 +113,12 @@ export class PublishQueue implements CallQueue {
     if (this.#first === null && (this.#cursor !== null || this.#unacked !== 0)) {
       throw new RangeError(`C5: the empty queue of ${this.scope.resource} still refers to a call`);
     }
+  }
+
+  takeUnsent(): PublishCall[] {
+    const listed = this.#listed().filter(({ state }) => state !== "sent");
+    for (const call of listed) this.remove(call);
+    return [...this.#passing.takeAll(), ...listed];
   }
 
   stop(): void {
@@ -212,9 +218,7 @@ export class PublishQueue implements CallQueue {
       this.#isFresh = false;
       if (call === this.#cursor) this.#cursor = call.work.next;
       else this.#passing.shift();
-      const { key, shardCount } = call.work;
-      const isRouted = key === null || shardCount === this.scope.route.shardCount;
-      if (isRouted || !this.#host.reroute(call)) writer.send(call);
+      if (!this.#host.holdsBack(call)) writer.send(call);
     }
     return null;
   }

@@ -7,6 +7,7 @@ import {
   FEATURE_SHARD_OWNERS,
   FEATURE_STREAM_PUBLISH_WINDOW,
   FEATURE_TOPOLOGY,
+  recordViews,
 } from "@felix/wire";
 import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
@@ -254,3 +255,44 @@ test("batched records with mixed keys all fail if the shard count has changed", 
   assertEquals(new Set(await Promise.all(codes)), new Set(["shard_unavailable"]));
   assertEquals((await batcher.add("a", "a")).attempts, 1);
 });
+
+for (const learns of ["from a refusal", "from a lookup", "before a lost stream"]) {
+  test(`a key keeps its order if the client learns a new shard count ${learns}`, async () => {
+    const memory = new MemoryBroker({ wide: 2 });
+    const declared = new Map<BrokerStream, number>();
+    const refusals: (() => void)[] = [];
+    const stored: string[] = [];
+    await using broker = await ScriptedBroker.start({
+      message(stream, message) {
+        if (message.type === "publish_width") declared.set(stream, message.shards);
+        return false;
+      },
+      publish(stream, frame) {
+        if (declared.get(stream) !== memory.streams.get("wide")!.length) {
+          refusals.push(() => {
+            if (learns === "before a lost stream") stream.abandon();
+            else stream.refusePublish(frame.requestId, "stale_width", "retry");
+          });
+          return true;
+        }
+        stored.push(new TextDecoder().decode(recordViews(frame.records, 1)[0]));
+        return false;
+      },
+    }, { memory, featuresHigh: FEATURE_HI_PUBLISH_WIDTH });
+    await using client = await connectTo(broker);
+    const wide = client.stream("wide");
+    await wide.publish("0", { key: "k" });
+    memory.streams.set("wide", [...memory.streams.get("wide")!, ...memory.streams.get("wide")!]);
+    const calls = [..."1234"].map((text) =>
+      wide.publish(text, { key: "k", delivery: "atLeastOnce" })
+    );
+    await until(() => refusals.length === 4);
+    if (learns === "from a refusal") refusals.shift()!();
+    await wide.routing();
+    calls.push(wide.publish("5", { key: "k" }));
+    await wide.routing();
+    for (const refuse of refusals) refuse();
+    await Promise.all(calls);
+    assertEquals(stored, [..."012345"]);
+  });
+}

@@ -19,6 +19,8 @@ export class StreamScope<Call, Queue> {
   readonly starting: Deque<Call> = new Deque();
   /** Set once a broker could not store this stream's headers; stops the trace context header. */
   refusedHeaders = false;
+  /** The shard count by which the calls in the queues were routed. */
+  routedBy: number | null = null;
   /** How many publishes have begun, and how many of those have settled. */
   begun = 0;
   settled = 0;
@@ -42,7 +44,7 @@ export class StreamScope<Call, Queue> {
     return queue;
   }
 
-  get queues(): IterableIterator<Queue> {
+  get queues(): MapIterator<Queue> {
     return this.#queues.values();
   }
 }

@@ -2,6 +2,7 @@
 // several workers.
 
 import { assert, assertEquals } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { concat, json, publish, readAck, readJson } from "./frames.ts";
@@ -63,4 +64,22 @@ Deno.test("a standalone broker accepts a keyed publish routed by a wrong shard c
   const declared = { type: "publish_width", ...NAMES, shards: 77 };
   await stream.send(concat(json(declared), publish({ ...RECORD, key: "k" })));
   assertEquals(readAck(await stream.frame()).ok, true);
+});
+
+Deno.test("`check` selects which batches with a wrong shard count are refused", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  for (const check of ["all", "acked"]) {
+    const declared = json({ type: "publish_width", ...NAMES, shards: 77, check });
+    const unacked = publish({ stream: "wide", payloads: [check], key: "k" });
+    await stream.send(concat(declared, unacked, publish({ ...RECORD, key: "k" })));
+    assertEquals(isStale(await stream.frame()), true);
+  }
+  const declared = json({ type: "publish_width", ...NAMES, shards: await widthOf(stream) });
+  await stream.send(concat(declared, publish({ ...RECORD, key: "k" })));
+  assertEquals(readAck(await stream.frame()).ok, true);
+  await using client = await connectTo(broker);
+  const { records } = await client.stream("wide").read({ last: 100 });
+  assertEquals(records.map((record) => record.text()), ["acked", "x"]);
 });

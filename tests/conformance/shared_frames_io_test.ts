@@ -6,7 +6,7 @@ import { FelixError, PublishManyError } from "@felix/client/errors";
 import { shardForKey } from "@felix/wire";
 import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
-import { poll } from "../support/poll.ts";
+import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
@@ -154,5 +154,54 @@ Deno.test("after a recreation, no record of a key is stored behind a later one",
 Deno.test("a publishMany without retries routes each key after a recreation", async () => {
   await withStaleCount(1, 4, async (stale, current) => {
     await assertPlaced(current, 4, await stale.publishMany(RECORDS, { retrySafe: false }));
+  });
+});
+
+const shardOf = (key: string, shards: number) =>
+  shardForKey(new TextEncoder().encode(key), shards, "modulo");
+
+/** The payloads of each key in stored order. Asserts that each is in the shard of its key. */
+async function storedByKey(stream: StreamHandle, shards: number): Promise<Map<string, string[]>> {
+  const stored = [];
+  for (let shard = 0; shard < shards; shard++) {
+    for (const record of (await stream.read({ shard })).records) {
+      assertEquals(shard, shardOf(record.text().split(":")[0]!, shards), record.text());
+      stored.push(record.text());
+    }
+  }
+  return Map.groupBy(stored, (text) => text.split(":")[0]!);
+}
+
+for (const [before, after] of [[1, 4], [4, 3]] as const) {
+  Deno.test(`receipts and order hold after ${before} shards became ${after}`, async () => {
+    await withStaleCount(before, after, async (stale, current) => {
+      const texts = Array.from({ length: 400 }, (_, at) => `k${at % 8}:${at}`);
+      const keyOf = (text: string) => text.split(":")[0]!;
+      const calls = [];
+      for (const [at, text] of texts.entries()) {
+        calls.push(stale.publish(text, { key: keyOf(text), retrySafe: false }));
+        if (at % 10 === 9) await sleep(0);
+      }
+      const shards = (await Promise.all(calls)).map(({ shard }) => shard);
+      assertEquals(shards, texts.map((text) => shardOf(keyOf(text), after)));
+      assertEquals(await storedByKey(current, after), Map.groupBy(texts, keyOf));
+    });
+  });
+}
+
+Deno.test("a batcher without acks finds the new shard count, and misplaces no key", async () => {
+  await withStaleCount(1, 4, async (stale, current) => {
+    await using batcher = stale.batcher({ ack: "none" });
+    await poll(async () => {
+      await Promise.all([..."abcdefgh"].map((key) => batcher.add(`${key}:`, key)));
+      return (await storedByKey(current, 4)).size === 8;
+    });
+  });
+});
+
+Deno.test("a publish of one key without an ack is stored despite a stale count", async () => {
+  await withStaleCount(1, 4, async (stale, current) => {
+    for (const key of "abcdefgh") await stale.publish(`${key}:`, { key, ack: "none" });
+    await poll(async () => (await storedByKey(current, 4)).size === 8);
   });
 });

@@ -47,8 +47,11 @@ export interface PublishWidthMessage extends AboutStream {
   readonly shards: number;
   /** How keys pick a shard; absent = modulo. */
   readonly routing?: RoutingMapping;
-  /** This implementation only: the batches that follow have the records of several keys. */
-  readonly mixed?: boolean;
+  /**
+   * This implementation only: which batches every broker checks. If absent, a cluster's broker
+   * checks all, and a standalone broker none.
+   */
+  readonly check?: "acked" | "all";
 }
 
 /** Lifts the fence that the refusal of a publish has raised on this stream. No response. */

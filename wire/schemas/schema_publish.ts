@@ -1,7 +1,7 @@
 // Publishing in JSON and idempotent producers (spec/wire.md §4.4). Members are listed in encoding
 // order.
 
-import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
+import { BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import {
   ACK,
@@ -10,6 +10,7 @@ import {
   PUBLISH_IDS,
   REFUSED_REASON,
   ROUTING,
+  SHARD_COUNT_CHECK,
   UNCHANGED_SUBJECTS,
 } from "../messages/value_shapes.ts";
 
@@ -44,7 +45,7 @@ export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
     required("stream", TEXT),
     required("shards", U32),
     optional("routing", ROUTING),
-    optional("mixed", BOOL),
+    optional("check", SHARD_COUNT_CHECK),
   ),
   message("deno.publish_resume", required("refused_id", U64)),
   message(
