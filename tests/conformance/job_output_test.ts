@@ -5,6 +5,7 @@ import { AuthError, InvalidArgumentError, JobError } from "@felix/client/errors"
 import { TimeoutError } from "@felix/client/errors";
 import type { QueueLink } from "@felix/client/internal";
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { AsyncResource } from "node:async_hooks";
 import { z } from "zod";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
@@ -59,6 +60,27 @@ testsOnOneBroker("the output of jobs", { durable: true }, {
     });
     const { chunks, discards, end } = await reading;
     assertEquals([chunks, discards, end], [["hello", "plan", 2, "whole", "bye"], 2, "completed"]);
+  }),
+
+  "chunks from a listener belong to the running step": onQueue(async (queue) => {
+    // A shared socket, or Deno's child process, calls its listeners outside of the step's context.
+    const source = new AsyncResource("source");
+    await using _ = queue.work(async (job) => {
+      const { promise: started, resolve: start } = Promise.withResolvers<void>();
+      const { promise: greeted, resolve: greet } = Promise.withResolvers<void>();
+      const building = job.step("build", async ({ attempt }) => {
+        start();
+        await greeted;
+        source.runInAsyncScope(() => job.output.write(`line ${attempt}`));
+        if (attempt === 1) throw new Error("reset");
+      }, SOON);
+      await Promise.race([started, building]);
+      job.output.write("hello");
+      greet();
+      await building;
+      await job.sleep("park", 200);
+    });
+    assertEquals(await shown(await queue.add(0)), "hello,line 2 completed");
   }),
 
   "a cancel ends a stalled pipe and its readers, and keeps the chunks": onQueue(async (queue) => {
