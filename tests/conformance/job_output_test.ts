@@ -74,13 +74,48 @@ testsOnOneBroker("the output of jobs", { durable: true }, {
         source.runInAsyncScope(() => job.output.write(`line ${attempt}`));
         if (attempt === 1) throw new Error("reset");
       }, SOON);
-      await Promise.race([started, building]);
+      await job.step("beside", () => started);
       job.output.write("hello");
       greet();
       await building;
       await job.sleep("park", 200);
     });
     assertEquals(await shown(await queue.add(0)), "hello,line 2 completed");
+  }),
+
+  "a rerun leaves the chunks in the order of one run": onQueue(async (queue) => {
+    let topic = "cats";
+    await using _ = queue.work(async (job) => {
+      await job.step("outer", async () => {
+        job.output.write(`about ${topic}`);
+        await job.step("stored", () => job.step("inner", () => job.output.write("facts")));
+      });
+      await job.step("summary", () => job.output.pipe(["so", topic]));
+      job.output.write("bye");
+      if (topic === "cats") throw new Error("wrong topic");
+    }, QUIET);
+    const job = await queue.add(0, { attempts: 1 });
+    assertEquals(await shown(job), "about cats,facts,so,cats,bye dead");
+    topic = "dogs";
+    await job.retry({ rerun: ["outer", "summary"] });
+    assertEquals(await shown(job), "about dogs,facts,so,dogs,bye completed");
+  }),
+
+  "a replay keeps the interleaved chunks of parallel steps": onQueue(async (queue) => {
+    await using _ = queue.work(async (job) => {
+      const { promise: written, resolve } = Promise.withResolvers<void>();
+      await Promise.all([
+        job.step("long", async () => {
+          job.output.write(1);
+          await written;
+          job.output.write(4);
+        }),
+        job.step("short", () => job.output.write(2)).then(() => resolve(job.output.write(3))),
+      ]);
+      await job.sleep("park", 200);
+    });
+    const { chunks, discards } = await read(await queue.add(0));
+    assertEquals([chunks, discards], [[1, 2, 3, 4], 0]);
   }),
 
   "a cancel ends a stalled pipe and its readers, and keeps the chunks": onQueue(async (queue) => {

@@ -3,8 +3,10 @@
 // that differs discards the rest of them. Pure.
 
 import type { Chunk, Frame } from "./output_format.ts";
+import { RunOrder } from "./run_order.ts";
 
 export class ChunkList {
+  readonly order: RunOrder = new RunOrder();
   readonly #chunks: Chunk[] = [];
   /** By step, the chunks of its earlier runs that its current run has not repeated; last first. */
   readonly #unrepeated = new Map<string, Chunk[]>();
@@ -34,10 +36,19 @@ export class ChunkList {
   write(chunk: Chunk): Frame[] {
     const unrepeated = this.#unrepeated.get(chunk.step);
     const earlier = unrepeated?.at(-1);
+    const isRepeat = earlier !== undefined && this.#isSame(earlier.data, chunk.data);
+    this.order.written(isRepeat ? earlier : chunk);
     if (earlier === undefined) return [chunk];
-    if (!this.#isSame(earlier.data, chunk.data)) return [...this.end(chunk.step), chunk];
+    if (!isRepeat) return [...this.end(chunk.step), chunk];
     unrepeated!.pop();
     return [];
+  }
+
+  /** The frames that put the chunks into the order of this run; see `RunOrder.sorted`. */
+  sort(outerOf: (step: string) => string | undefined): Frame[] {
+    const sorted = this.order.sorted(this.#chunks, outerOf);
+    const keep = sorted.findIndex((chunk, at) => chunk !== this.#chunks[at]);
+    return keep < 0 ? [] : [{ keep }, ...sorted.slice(keep)];
   }
 
   /** The frames that discard what the function of `step` has not repeated before its return. */

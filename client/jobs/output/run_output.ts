@@ -10,6 +10,7 @@ import type { Frame } from "./output_format.ts";
 import { OutputSender } from "./output_sender.ts";
 import type { Append, OutputSink, SentOutput } from "./output_sink.ts";
 import { OutputWriter } from "./output_writer.ts";
+import type { RunOrder } from "./run_order.ts";
 
 /** A `pipe` reads no further chunk while this much is not stored. */
 const BUFFER_BYTES = 256 * 1024;
@@ -30,6 +31,10 @@ export class RunOutput implements SentOutput {
 
   get claim(): Delivery {
     return this.#job.claim;
+  }
+
+  get order(): RunOrder {
+    return this.#writer.chunks.order;
   }
 
   /** Whether a source of chunks should wait for `flush`. */
@@ -58,6 +63,11 @@ export class RunOutput implements SentOutput {
   /** See `ChunkList.end`. @throws {FelixError} */
   end(step: string): void {
     this.#change(this.#writer.chunks.end(step));
+  }
+
+  /** See `ChunkList.sort`. @throws {FelixError} */
+  sort(outerOf: (step: string) => string | undefined): void {
+    this.#change(this.#writer.chunks.sort(outerOf));
   }
 
   /** See `ChunkList.drop`. @throws {FelixError} */

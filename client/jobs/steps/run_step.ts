@@ -48,6 +48,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
   refuse(typeof step.run === "function" ? null : "a step needs a function", OPERATION);
   const options = withDefaults(run, step.options);
   return await run.call<Value>(name, "step", async (call, caller) => {
+    step.job.written?.order.called(name);
     const isPaused = run.pause.isInForce && caller() === "open";
     for (let before: Entry | undefined;;) {
       const met = failuresMet.get(name) ?? 0;
@@ -61,6 +62,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         : { entry: stored };
       if (entry.kind === "step") {
         await order.finish(call, entry.position, stored === undefined && store.commit());
+        step.job.written?.order.settled(name);
         if (stored === undefined) run.reports.endReplay();
         // Return the decoded result even if the step has just run, so that every run of the handler
         // sees the same value.
@@ -78,6 +80,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
       const { error } = thrown ?? errors.decode(entry.data!, replayed);
       const failure = failures.add({ call, entry, error, replayed });
       await order.finish(call, entry.position, storing);
+      step.job.written?.order.settled(name);
       return { error, failure };
     }
   });
