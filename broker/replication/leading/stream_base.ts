@@ -11,8 +11,10 @@ import { type ReplicaSet, votingFollowers } from "../rules/check_sender.ts";
 import { majorityOf } from "../rules/high_watermark.ts";
 import type { LogShipper } from "./log_shipper.ts";
 
-/** How long a retention pass waits for a majority. The other logs' passes wait meanwhile. */
+/** How long a retention pass waits for a majority. */
 const MAJORITY_WAIT_MS = 5000;
+/** How long the passes of the other logs wait with it. */
+const SLOW_MS = 100;
 
 /** The leadership that a `StreamBase` belongs to. */
 export interface BaseLeadership {
@@ -39,6 +41,7 @@ interface Follower {
 
 /** The base of one stream shard, for as long as this broker leads it. */
 export class StreamBase implements RetentionLeader {
+  onSlow: (() => void) | null = null;
   readonly #setup: ReplicaSetup;
   readonly #shard: ReplicatedShard;
   readonly #leader: BaseLeadership;
@@ -262,6 +265,7 @@ export class StreamBase implements RetentionLeader {
   async #inTime<Result>(work: Promise<Result>): Promise<Result | null> {
     const { promise, resolve } = Promise.withResolvers<null>();
     const cancel = this.#setup.later(MAJORITY_WAIT_MS, () => resolve(null));
-    return await Promise.race([work, promise]).finally(cancel);
+    const cancelSlow = this.#setup.later(SLOW_MS, () => this.onSlow?.());
+    return await Promise.race([work, promise]).finally(cancel).finally(cancelSlow);
   }
 }

@@ -284,6 +284,26 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
+  "shards that wait for a hung follower do not delay the retention of another stream": {
+    profile: { segmentBytes },
+    async run(cluster) {
+      const shards = 60;
+      await cluster.createStream("pairs", { ...AGE, shards, replication_factor: 2 });
+      const retention = { max_size_bytes: LIMIT_BYTES };
+      const [leader, follower] = await create(cluster, "stream", "mail", { retention });
+      await using client = await cluster.connect();
+      const pairs = client.stream("pairs");
+      await Promise.all(Array.from({ length: shards }, (_, shard) => pairs.publish("", { shard })));
+      await sleep(30_000);
+      follower.volume.isHung = true;
+      for (let count = 0; count < 80; count++) {
+        await client.stream("mail").publish("x".repeat(20_000));
+        await sleep(1000);
+        assert(bytesOn(leader) < 1.8 * LIMIT_BYTES, `${bytesOn(leader)} bytes`);
+      }
+    },
+  },
+
   "a follower without the oldest records is copied again": withoutHead(3, 3, 1),
   "two followers without the oldest records are copied again": withoutHead(3, 3, 2),
   "the follower of a pair without the oldest records is copied again": withoutHead(2, 2, 1),
