@@ -20,6 +20,7 @@ const streams = [
   { name: "mail", as_created, job_retention: {} },
   { name: "named", as_created, shards: 2, job_retention: { retention_ms: DAY } },
   { name: "short", as_created, job_retention: { retention_ms: 200 } },
+  { name: "brief", as_created, shards: 2, job_retention: { retention_ms: 200 } },
   { name: "typing", durable: false },
 ];
 const caches = [{ name: "pages", as_created, max_bytes: 5000 }, { name: "earlier" }];
@@ -116,6 +117,25 @@ Deno.test("a default retention waits for every group, and leaves results alone",
   await poll(async () => (await offsets())[0] !== 1);
   assertEquals((await queue.counts()).waiting, 1);
   assertEquals(await jobs[0]!.result(), "sent");
+});
+
+Deno.test("a default retention waits for a group that has polled, but acked nothing", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog, env });
+  await using client = await connectTo(broker);
+  const audit = client.group("brief", "audit");
+  assertEquals(await audit.poll(), []);
+  // The jobs of `short` end last, so their removal shows that retention has had its turn.
+  for (const name of ["brief", "short"]) {
+    const queue = client.queue(name);
+    const jobs = await queue.addMany([..."abcdefgh"].map((key) => ({ data: key, key })));
+    await using _ = queue.work(() => "sent");
+    for (const job of jobs) await job.result();
+  }
+  const left = async (name: string) => (await client.stream(name).read({ last: 8 })).records.length;
+  await poll(async () => await left("short") === 0);
+  assertEquals(await left("brief"), 8);
+  await audit.delete();
+  await poll(async () => await left("brief") === 0);
 });
 
 Deno.test("the Socket.IO adapter refuses an unused durable stream without retention", async () => {
