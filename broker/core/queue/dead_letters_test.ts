@@ -277,7 +277,8 @@ groupTest("internal records at the tail do not lower the lag", 1, async (world) 
 
 groupTest("a nack that precedes a new leader's first poll obeys its limit", 2, async (world) => {
   for (const [offset, maxAttempts] of [[0, 3], [1, 1]] as const) {
-    assertEquals(await world.poll(1, { maxAttempts }), `${offset}#1`);
+    const worker = { id: 1, token: 7, free: 1, isDurable: false };
+    assertEquals(await world.poll(1, { maxAttempts, worker }), `${offset}#1`);
     await world.restart();
     await world.group().nack({ offset, attempts: 1, token: 7 }, 0);
     assertEquals(await world.poll(1, { maxAttempts }), offset === 0 ? "0#2" : "");

@@ -83,3 +83,19 @@ groupTest("a worker has five seconds to reach a new leader", 0, async (world) =>
   }
   assertEquals(await resultOf(extend), "ok");
 });
+
+for (const isDeleted of [false, true]) {
+  const what = isDeleted ? "does not revive a deleted group" : "counts in a new group";
+  groupTest(`after a restart, a worker's late ack or nack ${what}`, 3, async (world) => {
+    const token = world.group().nextToken();
+    await world.poll(2, { worker: { id: 1, token, free: 2, isDurable: false } });
+    if (isDeleted) await world.group().delete();
+    await world.restart();
+    const results = [
+      await resultOf(() => world.group().ack({ offset: 0, attempts: 1, token })),
+      await resultOf(() => world.group().nack({ offset: 1, attempts: 1, token }, 0)),
+    ];
+    assertEquals(results, Array(2).fill(isDeleted ? "stale_claim fatal" : "ok"));
+    assertEquals(await world.poll(3), isDeleted ? "0#1 1#1 2#1" : "1#2 2#1");
+  });
+}
