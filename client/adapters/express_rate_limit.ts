@@ -11,6 +11,7 @@
 import type { CounterHandle } from "../cache/counter_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
+import { checkOptions } from "../internal/option_names.ts";
 
 /** A client's current window. */
 export interface RateLimitWindow {
@@ -44,6 +45,7 @@ export function rateLimitStore(
   counters: CounterHandle,
   options: { readonly prefix?: string; readonly timeoutMs?: number } = {},
 ): RateLimitStore {
+  options = checkOptions("rateLimitStore", options, { prefix: true, timeoutMs: true });
   const { prefix = "rate-limit:" } = options;
   const call = storeCalls(counters, "rateLimitStore", options.timeoutMs);
   let ttlMs = 60_000;

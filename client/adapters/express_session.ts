@@ -10,6 +10,7 @@
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
+import { checkOptions } from "../internal/option_names.ts";
 import { clearPrefix } from "./prefixed_keys.ts";
 
 const DAY_MS = 86_400_000;
@@ -39,6 +40,7 @@ export function sessionStore<Store extends object>(
   cache: CacheHandle,
   options: SessionStoreOptions = {},
 ): Store {
+  options = checkOptions("sessionStore", options, { prefix: true, ttlMs: true, timeoutMs: true });
   const { prefix = "session:", ttlMs: defaultTtlMs = DAY_MS } = options;
   const call = storeCalls(cache, "sessionStore", options.timeoutMs);
   const ttlOf = ({ cookie }: Session): number =>

@@ -12,6 +12,7 @@ import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
 import { clearPrefix, keyPages } from "./prefixed_keys.ts";
 import { interruptible } from "../internal/iterators.ts";
+import { checkOptions } from "../internal/option_names.ts";
 
 /** The store interface that Keyv 5 and 6 require. */
 export interface KeyvStore {
@@ -43,6 +44,7 @@ export function keyvStore(
   cache: CacheHandle,
   options: { readonly timeoutMs?: number } = {},
 ): KeyvStore {
+  options = checkOptions("keyvStore", options, { timeoutMs: true });
   const call = storeCalls(cache, "keyvStore", options.timeoutMs);
   const keyOf = (key: string): string => `${store.namespace ?? ""}::${key}`;
 

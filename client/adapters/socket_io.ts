@@ -16,6 +16,7 @@ import { offeredCommand } from "@felix/wire/internal";
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { microtask } from "../internal/microtask.ts";
+import { checkOptions } from "../internal/option_names.ts";
 import type { FelixStream, StreamHandle } from "../stream/stream_handle.ts";
 import { Hub } from "./socket_io/hub.ts";
 import { OPERATION } from "./socket_io/log.ts";
@@ -41,6 +42,7 @@ export async function socketIoAdapter<Adapter extends object>(
   stream: StreamHandle,
   options: SocketIoAdapterOptions = {},
 ): Promise<(namespace: object) => Adapter> {
+  options = checkOptions(OPERATION, options, { sessions: true, onError: "function" });
   const { sessions, onError = warn } = options;
   await checkRetention(stream);
   const hub = new Hub(stream, sessions, (error) => microtask(() => onError(error as Error)));
