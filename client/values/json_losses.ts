@@ -23,13 +23,17 @@ export function describeLoss({ what, remedy, path }: Loss, root: string): string
 
 /**
  * The first part of `value` that JSON cannot carry. It runs for every write, so it allocates
- * nothing for plain data. `value` must not be circular.
+ * nothing for plain data. `value` must not be circular. `name` is its name or index in its holder.
  */
-export function lossIn(value: unknown, takesBigints: boolean): Loss | undefined {
+export function lossIn(
+  value: unknown,
+  takesBigints: boolean,
+  name: string | number = "",
+): Loss | undefined {
   if (typeof value !== "object") return lossOfPrimitive(value, takesBigints);
   if (value === null) return undefined;
   if (typeof (value as { toJSON?: unknown }).toJSON === "function") {
-    return lossInOwnJson(value, takesBigints);
+    return lossInOwnJson(value, takesBigints, `${name}`);
   }
   return lossInMembers(value, takesBigints);
 }
@@ -37,7 +41,7 @@ export function lossIn(value: unknown, takesBigints: boolean): Loss | undefined 
 function lossInMembers(value: object, takesBigints: boolean): Loss | undefined {
   if (Array.isArray(value)) {
     for (let at = 0; at < value.length; at++) {
-      const loss = lossIn(value[at], takesBigints);
+      const loss = lossIn(value[at], takesBigints, at);
       if (loss !== undefined) return within(`${at}`, loss);
     }
     return undefined;
@@ -49,19 +53,19 @@ function lossInMembers(value: object, takesBigints: boolean): Loss | undefined {
     // A method is no content.
     if (typeof member === "string" || typeof member === "function") continue;
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
-    const loss = lossIn(member, takesBigints);
+    const loss = lossIn(member, takesBigints, name);
     if (loss !== undefined) return within(name, loss);
   }
   return undefined;
 }
 
-function lossInOwnJson(value: object, takesBigints: boolean): Loss | undefined {
+function lossInOwnJson(value: object, takesBigints: boolean, name: string): Loss | undefined {
   if (value instanceof Date || isDate(value)) {
     return Number.isNaN(value.getTime()) ? lost("an invalid Date", "check the date") : undefined;
   }
   // The JSON of a `Buffer` comes back as an object without a length.
   if (ArrayBuffer.isView(value)) return lossOfObject(value);
-  const json = (value as { toJSON(): unknown }).toJSON();
+  const json = (value as { toJSON(name: string): unknown }).toJSON(name);
   if (typeof json !== "object" || json === null) return lossOfPrimitive(json, takesBigints);
   return lossInMembers(json, takesBigints);
 }

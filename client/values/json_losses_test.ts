@@ -54,3 +54,10 @@ Deno.test("plain data, and what has its own JSON, is encoded as JSON encodes it"
     assertEquals(JSON_CODEC.encode([value, others]), JSON.stringify([value, others]));
   }));
 });
+
+Deno.test("toJSON gets the name of its member, as it does from JSON.stringify", () => {
+  const named = { toJSON: (name: string) => name.toUpperCase() };
+  for (const value of [named, { id: named }, [named]]) {
+    assertEquals(JSON_CODEC.encode(value), JSON.stringify(value));
+  }
+});
