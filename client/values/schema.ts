@@ -11,6 +11,7 @@ import type { JobCodec, JobSchema, SchemaResult } from "./value_types.ts";
 const SHOWN = { issues: 10, characters: 300 };
 const CONVERT_FIRST = "convert values before you write, and give the handle a schema that only " +
   "describes what is stored";
+const CONVERT_AFTER = "convert values after you read them, or pass a codec";
 const AFTER_ENCODING = " (after encoding; change the schema, or pass a codec)";
 const REFUSES_OUTPUT = ` (the schema refuses its own output: ${CONVERT_FIRST})`;
 const CHANGES_OUTPUT = "the schema changes its own output, so a read would not return what is " +
@@ -115,7 +116,7 @@ function parse({ standard, codec, operation }: Write, bytes: Uint8Array): Parsed
 }
 
 function bytesOfResult(write: Write, result: SchemaResult<unknown>): StoredBytes {
-  const { standard, codec, data, payload, operation } = write;
+  const { standard, data, payload, operation } = write;
   if (result.issues) {
     // The issues of the caller's own value are clearer, if it has any.
     return after(standard.validate(data), (direct) => {
@@ -123,7 +124,7 @@ function bytesOfResult(write: Write, result: SchemaResult<unknown>): StoredBytes
       return outputOf<never>(result, operation, AFTER_ENCODING);
     });
   }
-  const bytes = encode(codec, result.value, operation);
+  const bytes = encodeOutput(write, result.value);
   if (bytes.length === payload.length && bytes.every((byte, at) => byte === payload[at])) {
     return payload;
   }
@@ -132,6 +133,17 @@ function bytesOfResult(write: Write, result: SchemaResult<unknown>): StoredBytes
     refuse(isStable ? null : CHANGES_OUTPUT, operation);
     return bytes;
   });
+}
+
+/** Like `encode`, but its error blames the schema, since the caller's value has been encoded. */
+function encodeOutput({ codec, operation }: Write, output: unknown): Uint8Array {
+  try {
+    return encode(codec, output, operation);
+  } catch (error) {
+    const { cause } = error as InvalidArgumentError;
+    const message = `the schema's output cannot be encoded, so ${CONVERT_AFTER} (${cause})`;
+    throw new InvalidArgumentError({ message, operation, cause });
+  }
 }
 
 function after(parsed: Parsed, next: (result: SchemaResult<unknown>) => StoredBytes): StoredBytes {

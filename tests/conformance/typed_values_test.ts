@@ -303,6 +303,7 @@ for (const [kind, write] of Object.entries(WRITES)) {
       [z.number().transform((n) => Promise.resolve(n + 1)), 5, "changes its own output"],
       [z.string().transform((text) => text.split(",")), "a,b", "refuses its own output"],
       [z.array(z.number()).transform((all) => new Set(all)), [1], "data is a Set"],
+      [z.coerce.bigint(), "12", "the schema's output cannot be encoded"],
       [z.object({ at: z.coerce.date() }), { at: new Date(NaN) }, "data.at is an invalid Date"],
     ];
     for (const [schema, value, expected] of traps) {
