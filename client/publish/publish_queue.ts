@@ -23,7 +23,7 @@ export interface QueueHost {
   ownerAddress(queue: PublishQueue): string | undefined;
   /** Counts a failure to open a publish stream as an attempt of the waiting calls. */
   bindFailed(queue: PublishQueue, error: unknown): void;
-  /** Takes a call out of its queue if a new shard count requires that. Returns whether it did. */
+  /** Takes a call out of its queue while its stream is rerouted. Returns whether it did. */
   holdsBack(call: PublishCall): boolean;
 }
 
