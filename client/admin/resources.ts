@@ -15,3 +15,16 @@ export function serializable<Info extends { readonly incarnation?: bigint }>(inf
   if (info.incarnation === undefined) return info;
   return Object.defineProperty(info, "incarnation", { enumerable: false });
 }
+
+/** What a stream or cache reports, but is no option of a call. */
+const REPORTED = ["tenant", "asCreated", "jobRetention"];
+/** What it also reports, but only its creation can set. */
+const IDENTITY = ["name", "namespace", "keyMapping"];
+
+/** The settings in `given`, which may be a whole stream or cache as an earlier call returned it. */
+export function settingsIn<Given extends object>(given: Given, call: "create" | "update"): Given {
+  if (!Object.hasOwn(given ?? {}, "tenant")) return given;
+  const omitted = call === "create" ? REPORTED : [...REPORTED, ...IDENTITY];
+  const settings = Object.entries(given).filter(([name]) => !omitted.includes(name));
+  return Object.fromEntries(settings) as Given;
+}

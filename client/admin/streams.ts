@@ -4,7 +4,7 @@
 import { checkOptions, type Known } from "../internal/option_names.ts";
 import { ensured } from "./http/ensured.ts";
 import { catalogWord, snake } from "./http/names.ts";
-import { createQuery, serializable } from "./resources.ts";
+import { createQuery, serializable, settingsIn } from "./resources.ts";
 import { pathOf } from "./http/rest.ts";
 import type { Rest } from "./http/rest.ts";
 import { mapped } from "../internal/iterators.ts";
@@ -185,9 +185,12 @@ export function streamsOver(rest: Rest, space: string): Streams {
   const all = (namespace = space) => streamsPath(namespace);
   const get = async (name: string, namespace?: string): Promise<StreamInfo> =>
     whole(await rest.get(pathOf(all(namespace), name)));
-  const create = async ({ namespace, ...spec }: StreamSpec): Promise<StreamInfo> => {
+  const create = async (given: StreamSpec): Promise<StreamInfo> => {
+    const { namespace, ...spec } = settingsIn(given, "create");
     checkOptions("streams.create", spec, SPEC);
-    const ask = { query: createQuery(spec), body: newStream(spec) };
+    // The copy of a queue keeps its jobs for as long as the original.
+    const { jobRetention } = given as Partial<StreamInfo>;
+    const ask = { query: createQuery(spec), body: { ...newStream(spec), jobRetention } };
     return whole(await rest.change("POST", all(namespace), ask));
   };
   return {
@@ -195,12 +198,15 @@ export function streamsOver(rest: Rest, space: string): Streams {
     get: (name) => get(name),
     create,
     ensure: (spec) => ensured(spec, COMPARED, create, () => get(spec.name, spec.namespace)),
-    async update(name, patch) {
+    async update(name, given) {
+      const patch = settingsIn(given, "update");
       checkOptions("streams.update", patch, { ...PATCH, ...FIXED });
       // `retentionChanges` spares a limit that another caller changes meanwhile. An older server
       // ignores it and replaces both limits, so `retention` has the one that the patch omits.
       const retention = patch.retention && { ...(await get(name)).retention, ...patch.retention };
-      const body = { ...patch, retention, retentionChanges: patch.retention };
+      const { kind } = patch as Partial<StreamSpec>;
+      const fixed = kind && { kind: catalogWord(kind) };
+      const body = { ...patch, ...fixed, retention, retentionChanges: patch.retention };
       return whole(await rest.change("PATCH", pathOf(all(), name), { body }));
     },
     delete: async (name) => await rest.change("DELETE", pathOf(all(), name)),

@@ -50,6 +50,14 @@ async function catalog(admin: AdminClient): Promise<void> {
   assertEquals(changed.retention, { maxAgeSeconds: 60, maxSizeBytes: 1000 });
   const copied = await admin.streams.update("orders", { replicationFactor: 5 });
   assertEquals(copied, { ...changed, replicationFactor: 5 });
+  assertEquals(await admin.streams.ensure({ ...copied, kind: "stream" }), copied);
+  assertEquals(await admin.streams.update("orders", copied), copied);
+  const twin = await admin.streams.create({ ...copied, kind: "stream", name: "twin" });
+  assertEquals(twin, { ...copied, name: "twin", asCreated: true });
+  await admin.streams.delete("twin");
+  const queue = { ...twin, kind: "queue", jobRetention: { retentionMs: null } } as const;
+  assertEquals((await admin.streams.create(queue)).jobRetention, { retentionMs: null });
+  await admin.streams.delete("twin");
   assertEquals(await refusal(() => admin.streams.create(spec)), "conflict");
   assertEquals(await admin.streams.ensure({ ...spec, replicationFactor: 1 }), copied);
   assertEquals(await refusal(() => admin.streams.ensure({ ...spec, shards: 5 })), "conflict");
@@ -59,6 +67,11 @@ async function catalog(admin: AdminClient): Promise<void> {
 
   const cache = await admin.caches.ensure({ name: "sessions", shards: 2 });
   assertEquals([cache.displayName, cache.shards, cache.consistency], ["sessions", 2, "quorum"]);
+  assertEquals(await admin.caches.ensure(cache as never), cache);
+  assertEquals(
+    (await admin.caches.update("sessions", { ...cache, maxBytes: 9000 })).maxBytes,
+    9000,
+  );
   const { displayName } = await admin.caches.update("sessions", { displayName: "Who is there" });
   assertEquals((await admin.caches.get("sessions")).displayName, displayName);
   const { replicationFactor } = await admin.caches.update("sessions", { replicationFactor: 2 });
