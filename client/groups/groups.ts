@@ -29,6 +29,7 @@ export class Groups {
    */
   readonly #streams: GroupStreams;
   readonly #workers = new Set<ClaimWorker>();
+  #areWorkersStopped = false;
 
   constructor(context: LeaderContext, queries: Queries) {
     this.context = context;
@@ -47,6 +48,11 @@ export class Groups {
   /** Like `checkOpen`, for a request that may belong to a pending write. @throws {ClosedError} */
   checkMayAsk(operation: string): void {
     if (!this.context.core.accepted.isWriting) this.checkOpen(operation);
+  }
+
+  /** A worker that began during `close()` would lose its client mid-job. @throws {ClosedError} */
+  checkMayWork(operation: string): void {
+    if (this.#areWorkersStopped) throw clientClosed(operation);
   }
 
   /** Registers a worker, to be stopped when the client closes. */
@@ -82,6 +88,7 @@ export class Groups {
 
   /** Lets the workers take no further records, and returns a promise for each one's end. */
   stopWorkers(): Promise<unknown>[] {
+    this.#areWorkersStopped = true;
     return Array.from(this.#workers, (worker) => worker.stop());
   }
 

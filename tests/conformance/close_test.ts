@@ -4,7 +4,7 @@
 import type { FelixClient } from "@felix/client";
 import { bullmqBackend } from "@felix/client/bullmq";
 import { ClosedError } from "@felix/client/errors";
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { connectTo } from "../support/dev_client.ts";
 import { testInMemory } from "../support/permissions.ts";
@@ -129,6 +129,28 @@ Deno.test("close refuses a new write while it waits for another", async () => {
   const closed = client.close({ drainMs: 60_000 });
   const late = [() => queue.resume(), () => queue.add(1), () => group.seek("latest")];
   await Promise.all([paused, closed, ...late.map((write) => assertRejects(write, ClosedError))]);
+});
+
+Deno.test("close refuses a new worker while it waits for a handler", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const client = await connectTo(broker);
+  const queue = client.queue("orders");
+  const started = Promise.withResolvers<void>();
+  const finish = Promise.withResolvers<void>();
+  queue.work(() => {
+    started.resolve();
+    return finish.promise;
+  });
+  await queue.add(1);
+  await started.promise;
+  const closed = client.close({ drainMs: 60_000 });
+  try {
+    assertThrows(() => queue.work(() => {}), ClosedError);
+    assertThrows(() => client.group("events", "view").consume(() => {}), ClosedError);
+  } finally {
+    finish.resolve();
+    await closed;
+  }
 });
 
 testInMemory(
