@@ -296,3 +296,40 @@ for (const learns of ["from a refusal", "from a lookup", "before a lost stream"]
     assertEquals(stored, [..."012345"]);
   });
 }
+
+test("publishes that wait for a new stream keep their order, and fail together", async () => {
+  const memory = new MemoryBroker({});
+  await using broker = await ScriptedBroker.start({}, { memory });
+  await using client = await connectTo(broker);
+  const texts = Array.from({ length: 50 }, (_, at) => `${at}`);
+  const publishAll = (name: string) => texts.map((text) => client.stream(name).publish(text));
+  const calls = publishAll("late");
+  await until(() => (client.metrics().retries["not_found"] ?? 0) >= texts.length);
+  memory.streams.set("late", [{ records: [], oldest: 0, subscribers: new Set() }]);
+  await Promise.all(calls);
+  const { records } = memory.streams.get("late")![0]!;
+  assertEquals(records.map((record) => new TextDecoder().decode(record)), texts);
+
+  const startMs = performance.now();
+  const codes = await Promise.all(
+    publishAll("never").map((call) => call.catch(({ code }) => code)),
+  );
+  assertEquals(new Set(codes), new Set(["not_found"]));
+  assert(performance.now() - startMs < 10_000, "the calls failed one after another");
+});
+
+test("after a pause, a batcher without acks reports a new shard count", async () => {
+  const memory = new MemoryBroker({ wide: 1 });
+  await using broker = await ScriptedBroker.start({}, { memory });
+  await using client = await connectTo(broker);
+  await client.stream("wide").routing();
+  memory.streams.set("wide", Array(4).fill(memory.streams.get("wide")![0]));
+  await new Promise((resolve) => setTimeout(resolve, 5000));
+  await using batcher = client.stream("wide").batcher({ ack: "none" });
+  const add = () =>
+    Promise.all(
+      [..."abcdefgh"].map((key) => batcher.add(key, key).then(() => "sent", (e) => e.code)),
+    );
+  assertEquals(new Set(await add()), new Set(["shard_unavailable"]));
+  assertEquals(new Set(await add()), new Set(["sent"]));
+});

@@ -36,6 +36,8 @@ export class Route {
   shardCountAskedMs = -Infinity;
   /** The lookup in flight. */
   loading: Promise<void> | null = null;
+  /** The lookup in flight that checks an old shard count. It never rejects. */
+  refreshing: Promise<void> | null = null;
   /** Creates the stream or cache if missing; set by the first handle with `{ create: true }`. */
   ensure: (() => Promise<void>) | null = null;
   /** Whether `ensure` has succeeded. */

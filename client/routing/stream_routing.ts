@@ -2,6 +2,7 @@
 
 import type { ClientCore } from "../connection/client_core.ts";
 import { withRetries } from "../connection/retrier.ts";
+import { guarded } from "../call/call_guard.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { AckDurability, CallOptions, StreamRouting } from "../types.ts";
@@ -13,6 +14,8 @@ import type { Route } from "./route.ts";
  * with another count.
  */
 const SHARD_COUNT_TTL_MS = 5000;
+/** The longest that a publish waits for a refresh. */
+const REFRESH_WAIT_MS = 1000;
 
 interface Parts {
   readonly core: ClientCore;
@@ -37,8 +40,11 @@ export async function askRouting(
 export function refreshRouting({ queries }: Pick<Parts, "queries">, route: Route): void {
   if (!isOld(route)) return;
   route.shardCountAskedMs = monotonicMs();
-  queries.streamRouting(route.namespace, route.name)
-    .then((known) => route.learnRouting(known), () => {});
+  const learned = queries.streamRouting(route.namespace, route.name)
+    .then((known) => route.learnRouting(known));
+  route.refreshing = guarded("routing", {}, REFRESH_WAIT_MS, (guard) => guard.wait(learned))
+    .catch(() => {})
+    .finally(() => route.refreshing = null);
 }
 
 function isOld(route: Route): boolean {
