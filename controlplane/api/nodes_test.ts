@@ -138,3 +138,20 @@ Deno.test("finalizing all enables what a new cluster does, or nothing", async ()
   assertEquals(await off(), ["publisher_principal", "resource_incarnations", "jump_hash_routing"]);
   assertEquals((await finalize()).body.features, []);
 });
+
+Deno.test("finalizing all names what a broker that cannot replicate lacks", async () => {
+  const { api, manager } = await open();
+  for (const id of ["n1", "n2", "n3"]) await api.ask(`POST /v1/nodes/${id}/deregister`, manager);
+  await api.ask("POST /v1/nodes", manager, {
+    node_id: "n9",
+    advertise_addr: "10.0.9.9:5001",
+    region: "local",
+    features: FEATURE_NAMES.filter((name) => !name.startsWith("replicated_")),
+  });
+  const { status, body } = await api.ask("POST /v1/fleet/features/finalize", manager);
+  assertEquals([status, body.message], [
+    409,
+    "no feature was enabled, because of replicated_streams: first give n9 an internal " +
+    "certificate and a data directory, or finalize the other features by name",
+  ]);
+});

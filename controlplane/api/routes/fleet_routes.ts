@@ -1,7 +1,7 @@
 // Fleet feature routes (spec/controlplane.md §7.6). A feature can be enabled once every serving
 // node supports it, and stays enabled permanently.
 
-import { STANDARD_FEATURES } from "@felix/service/internal";
+import { REPLICATION_FEATURES, STANDARD_FEATURES } from "@felix/service/internal";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { CommandRefused } from "../../state/command_refused.ts";
@@ -69,9 +69,7 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
     for (const feature of features) {
       const { would_enable, lacking } = conditionOf(store.state, feature);
       if (would_enable) continue;
-      const why = lacking.length > 0
-        ? `first upgrade ${lacking.join(", ")}`
-        : "no broker is serving";
+      const why = lacking.length > 0 ? remedyOf(feature, lacking) : "no broker is serving";
       throw new CommandRefused("conflict", `no feature was enabled, because of ${feature}: ${why}`);
     }
     for (const feature of dry_run ? [] : features) {
@@ -79,6 +77,14 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
     }
     return { features, dry_run };
   });
+}
+
+/** What the operator can do about the brokers that lack a feature. */
+function remedyOf(feature: string, lacking: readonly string[]): string {
+  const brokers = lacking.join(", ");
+  if (!REPLICATION_FEATURES.includes(feature)) return `first upgrade ${brokers}`;
+  return `first give ${brokers} an internal certificate and a data directory, or finalize the ` +
+    "other features by name";
 }
 
 function conditionOf(state: Metadata, feature: string) {
