@@ -45,7 +45,7 @@ export const STREAM_SETTINGS: FlagTable = {
 /** Flags that apply only when a stream is created. */
 export const STREAM_PLACE: FlagTable = {
   ...SPREAD,
-  kind: { takes: "WORD", summary: "stream or queue: a label, brokers ignore it" },
+  kind: { takes: "WORD", summary: "stream, or queue to remove finished jobs after 7 days" },
   region: { takes: "NAME", summary: "place it only on brokers of this region" },
   "key-mapping": {
     takes: "WORD",
