@@ -90,10 +90,14 @@ testWith("chromium", "the console works on a replicated cluster", async (test) =
     });
     await tab.go("queues/mail/workers/dead");
     await tab.page.reload();
-    await tab.attempt("Retry all", "felix job retry mail --all");
+    const dialog = await tab.attempt("Retry all", "felix job retry mail --all");
     await eventually(() => batches >= 2, "the second batch");
     await killing.promise;
-    await tab.sees(/^Retried /);
+    // The console reports a failover that outlasts its two attempts. Then confirm again.
+    await eventually(async () => {
+      if (await dialog.getByRole("alert").isVisible()) await tab.click("Retry all", dialog);
+      return await tab.page.getByText(/^Retried /).first().isVisible();
+    }, "the end of the action");
     await tab.sees("No dead jobs");
     await tab.sees(`Waiting (${DEAD_JOBS.toLocaleString("en")})`);
     const delivered: number[] = [];
