@@ -23,7 +23,9 @@ const IDENTITY = ["name", "namespace", "keyMapping"];
 
 /** The settings in `given`, which may be a whole stream or cache as an earlier call returned it. */
 export function settingsIn<Given extends object>(given: Given, call: "create" | "update"): Given {
-  if (!Object.hasOwn(given ?? {}, "tenant")) return given;
+  const has = (name: string): boolean => Object.hasOwn(given ?? {}, name);
+  // A `tenant` that the caller wrote must be refused, since the call would not go to that tenant.
+  if (!has("asCreated") && !["tenant", "consistency", "replicationFactor"].every(has)) return given;
   const omitted = call === "create" ? REPORTED : [...REPORTED, ...IDENTITY];
   const settings = Object.entries(given).filter(([name]) => !omitted.includes(name));
   return Object.fromEntries(settings) as Given;

@@ -54,6 +54,10 @@ async function catalog(admin: AdminClient): Promise<void> {
   assertEquals(await admin.streams.update("orders", copied), copied);
   const twin = await admin.streams.create({ ...copied, kind: "stream", name: "twin" });
   assertEquals(twin, { ...copied, name: "twin", asCreated: true });
+  const { tenant: _tenant, ...settings } = twin;
+  assertEquals(await admin.streams.create({ ...settings, kind: "stream" }), twin);
+  const elsewhere = { name: "twin", tenant: "other" };
+  await assertRejects(() => admin.streams.create(elsewhere), Error, "has no option tenant");
   await admin.streams.delete("twin");
   const queue = { ...twin, kind: "queue", jobRetention: { retentionMs: null } } as const;
   assertEquals((await admin.streams.create(queue)).jobRetention, { retentionMs: null });
