@@ -101,6 +101,18 @@ testsOnOneBroker("the output of jobs", { durable: true }, {
     assertEquals(await shown(job), "about dogs,facts,so,dogs,bye completed");
   }),
 
+  "a job completes although its output has no room for the sort": onQueue(async (queue) => {
+    await using _ = queue.work(async (job) => {
+      job.output.write(`attempt ${job.attempts}`);
+      await job.step("large", () => job.output.write("x".repeat(1_500_000)));
+      if (job.attempts === 1) throw new Error("reset");
+      return "done";
+    }, QUIET);
+    const job = await queue.add(0, { attempts: 2, backoff: { baseMs: 1 } });
+    assertEquals(await job.result(), "done");
+    assertEquals((await read(job)).chunks.length, 2);
+  }),
+
   "a replay keeps the interleaved chunks of parallel steps": onQueue(async (queue) => {
     await using _ = queue.work(async (job) => {
       const { promise: written, resolve } = Promise.withResolvers<void>();

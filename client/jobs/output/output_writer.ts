@@ -58,6 +58,12 @@ export class OutputWriter {
     this.#length = frames.received.position;
   }
 
+  /** Whether the output has room for a `change`. */
+  fits(frames: readonly Frame[]): boolean {
+    const bytes = frames.reduce((sum, frame) => sum + encodeFrame(frame).length, 0);
+    return this.#length + bytes <= JOB_LIMITS.outputBytes;
+  }
+
   /** Applies frames of `chunks` as one change. @throws {FelixError} the output gets too large */
   change(frames: readonly Frame[]): void {
     if (frames.length === 0) return;

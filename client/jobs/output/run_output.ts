@@ -65,9 +65,10 @@ export class RunOutput implements SentOutput {
     this.#change(this.#writer.chunks.end(step));
   }
 
-  /** See `ChunkList.sort`. @throws {FelixError} */
+  /** See `ChunkList.sort`. An output without room for it stays as it is: its job has succeeded. */
   sort(outerOf: (step: string) => string | undefined): void {
-    this.#change(this.#writer.chunks.sort(outerOf));
+    const frames = this.#writer.chunks.sort(outerOf);
+    if (this.#writer.fits(frames)) this.#change(frames);
   }
 
   /** See `ChunkList.drop`. @throws {FelixError} */
