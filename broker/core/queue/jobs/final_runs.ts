@@ -123,7 +123,11 @@ export class FinalRuns {
   delete(name: string, remove: (name: string) => Promise<boolean>): Promise<boolean> {
     return this.#locks.run([this.isFinal(name) ? followedName(name)! : name], async () => {
       const final = this.#finalOf(name);
-      if (final !== undefined) await remove(final.name);
+      if (final !== undefined) {
+        // A worker that saw only the final runs go would turn them on, and revive both groups.
+        this.#groupOf(name).removeWorkers();
+        await remove(final.name);
+      }
       return await remove(name);
     });
   }

@@ -1,6 +1,6 @@
 // Final runs and the output of jobs through failovers, full disks and worker faults.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import { ENDED, type SimulatedCluster, WORKED } from "../cluster.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
@@ -113,6 +113,22 @@ export const SCENARIOS: Scenarios = {
       await using _worker = queue.work(() => {}, { onEnd: (_, { state }) => states.push(state) });
       await poll(() => states.length > 0, { what: "the final run" });
       assertEquals(states, ["cancelled"]);
+    },
+  },
+  "a worker with onEnd does not revive its deleted group": {
+    async run(cluster) {
+      await create(cluster, "stream", ENDED);
+      await using client = await cluster.connect();
+      const stream = client.stream(ENDED);
+      for (let round = 0; round < 8; round++) {
+        const worker = client.queue(ENDED).work(() => {}, { onEnd() {} });
+        const ended = assertRejects(() => worker.done, Error, "was deleted");
+        await sleep(1000);
+        await stream.group("workers").delete();
+        await ended;
+        await sleep(1000);
+        assertEquals(await stream.groups(), []);
+      }
     },
   },
 };
