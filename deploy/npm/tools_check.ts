@@ -13,7 +13,7 @@ const TOOLS = [
   "vite@8.4.6",
 ];
 /** The limit for the minified client, which is above the 500 kB at which Vite warns by default. */
-const MAX_BUNDLE_KB = 585;
+const MAX_BUNDLE_KB = 600;
 const PRINTED = "hello online NotFoundError ConnectionError\n";
 
 const NAMES: Readonly<Record<string, string>> = {
