@@ -20,8 +20,9 @@ export const SCENARIOS: Scenarios = {
         if (seen.push(...records.map((record) => record.text())) !== 100) return;
         leader.kill();
         await nextLeader(cluster, "orders", leader);
-        // These follow the new leader's internal record.
-        await stream.publishBatch(PAYLOADS);
+        // These follow the new leader's internal record. The first client may still send to the old
+        // leader, which would leave the outcome unknown.
+        await (await cluster.connect()).stream("orders").publishBatch(PAYLOADS);
       });
       await poll(() => seen.length >= 600, { deadlineMs: 120_000 });
       assertEquals(seen, [...PAYLOADS, ...PAYLOADS]);
