@@ -1,5 +1,5 @@
 // The order of an output's chunks in one run of a handler (spec/jobs.md §14). A chunk that replaces
-// an earlier one is appended, and so lands after those that the run goes on to repeat or replay.
+// an earlier one is appended, and so lands after those that the run later repeats or replays.
 // Rule: only chunks that contradict the run are sorted, so parallel steps stay interleaved. Pure.
 
 import type { Chunk } from "./output_format.ts";
