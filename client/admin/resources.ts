@@ -20,12 +20,14 @@ export function serializable<Info extends { readonly incarnation?: bigint }>(inf
 const REPORTED = ["tenant", "asCreated", "jobRetention"];
 /** What it also reports, but only its creation can set. */
 const IDENTITY = ["name", "namespace", "keyMapping"];
+/** What every returned stream and cache has. */
+const WHOLE = ["tenant", "namespace", "name", "shards", "replicationFactor", "consistency"];
 
 /** The settings in `given`, which may be a whole stream or cache as an earlier call returned it. */
 export function settingsIn<Given extends object>(given: Given, call: "create" | "update"): Given {
   const has = (name: string): boolean => Object.hasOwn(given ?? {}, name);
   // A `tenant` that the caller wrote must be refused, since the call would not go to that tenant.
-  if (!has("asCreated") && !["tenant", "consistency", "replicationFactor"].every(has)) return given;
+  if (!has("asCreated") && !WHOLE.every(has)) return given;
   const omitted = call === "create" ? REPORTED : [...REPORTED, ...IDENTITY];
   const settings = Object.entries(given).filter(([name]) => !omitted.includes(name));
   return Object.fromEntries(settings) as Given;

@@ -56,8 +56,15 @@ async function catalog(admin: AdminClient): Promise<void> {
   assertEquals(twin, { ...copied, name: "twin", asCreated: true });
   const { tenant: _tenant, ...settings } = twin;
   assertEquals(await admin.streams.create({ ...settings, kind: "stream" }), twin);
-  const elsewhere = { name: "twin", tenant: "other" };
-  await assertRejects(() => admin.streams.create(elsewhere), Error, "has no option tenant");
+  const elsewhere = { name: "elsewhere", tenant: "other" };
+  const replicas = { consistency: "quorum", replicationFactor: 3 } as const;
+  for (const written of [elsewhere, { ...elsewhere, ...replicas, shards: 2 }]) {
+    await assertRejects(() => admin.streams.create(written), Error, "has no option tenant");
+    await assertRejects(() => admin.caches.create(written), Error, "has no option tenant");
+  }
+  // A stream that 0.11.0 has created has no `asCreated`.
+  const { asCreated: _asCreated, ...older } = twin;
+  assertEquals(await admin.streams.create({ ...older, kind: "stream" }), twin);
   await admin.streams.delete("twin");
   const queue = { ...twin, kind: "queue", jobRetention: { retentionMs: null } } as const;
   assertEquals((await admin.streams.create(queue)).jobRetention, { retentionMs: null });
