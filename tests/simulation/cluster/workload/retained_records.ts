@@ -1,6 +1,7 @@
 // Lets retention remove a stream's records within seconds, and in turns protects them again: with a
 // higher limit, with `keep`, or with a seek. A replica that is away meanwhile has an old limit and
-// journal. Rule: a replica that may lead has every record that its leader still wants.
+// journal. Rule: a replica that may lead has every record that its leader still wants. The
+// leader no longer wants a record once it has moved the job into its journal (spec/jobs.md §4).
 
 import type { FelixClient } from "@felix/client";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
@@ -14,11 +15,14 @@ const CALL = { timeoutMs: CALL_MS };
 /** Longer than a run, and shorter than the hour by which a clock steps back. */
 const RAISED_SECONDS = 1800;
 const STEP_MS = 1000;
+const DATA = "record";
 const BASE_MARKER = new RegExp(`^${DATA_DIRECTORY}/[^/]*${RETAINED}[^/]*/base\\.(\\d+)$`);
 
 /** A way to keep records. `begin` resolves to whether the leader is known to apply it. */
 interface Protection {
   readonly name: string;
+  /** The group whose jobs it keeps, if it does not keep the records themselves. */
+  readonly group?: string;
   begin(): Promise<boolean>;
   end(): Promise<unknown>;
 }
@@ -28,6 +32,8 @@ export class RetainedRecords {
   readonly problems: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #client: FelixClient;
+  /** The offsets of the acknowledged records. */
+  readonly #published: number[] = [];
   #protection: Protection | null = null;
   /** While records are protected: the first of them, and where each replica began by then. */
   #wanted: { readonly from: number; readonly bases: ReadonlyMap<string, number> } | null = null;
@@ -71,7 +77,9 @@ export class RetainedRecords {
         this.#turnEndsMs = performance.now() + random.between(2000, 5000);
       }
     }
-    await this.#client.stream(RETAINED).publishBatch(Array(5).fill("record"), CALL);
+    const { offset, count } = await this.#client.stream(RETAINED)
+      .publishBatch(Array(5).fill(DATA), CALL);
+    for (let at = 0; at < count; at++) this.#published.push(Number(offset) + at);
   }
 
   readonly #protections: readonly Protection[] = [{
@@ -80,10 +88,12 @@ export class RetainedRecords {
     end: () => this.#cluster.setRetention(RETAINED, { max_age_seconds: RETAINED_SECONDS }),
   }, {
     name: "keep",
+    group: "audit",
     begin: () => this.#audit.configure({ keep: true }).then(() => true),
     end: () => this.#audit.configure({ keep: false }),
   }, {
     name: "a seek",
+    group: "workers",
     begin: () => this.#seek("earliest").then(() => true),
     end: () => this.#seek("latest"),
   }];
@@ -125,14 +135,27 @@ export class RetainedRecords {
       const problem = `${what}, although ${this.#protection!.name} protects offset ${from}`;
       this.problems.push(this.#cluster.scheduler.trace(RETAINED, problem).trim());
     };
-    for (const broker of this.#cluster.brokers) {
-      const base = baseOn(broker);
-      if (base > Math.max(from, bases.get(broker.id) ?? 0)) {
-        report(`${broker.id} begins at ${base}`);
-      }
+    // A turn ends only after a whole check, so a failed call hides nothing.
+    const replicas = this.#cluster.brokers.map((broker) => [broker.id, baseOn(broker)] as const);
+    const first = await this.#firstOffset() ?? Infinity;
+    const hasMoved = first > from && await this.#hasJobs(from, first);
+    if (first > from && !hasMoved) report(`the leader begins at ${first}`);
+    for (const [id, base] of replicas) {
+      const allowed = Math.max(hasMoved ? first : from, bases.get(id) ?? 0);
+      if (base > allowed) report(`${id} begins at ${base}`);
     }
-    const first = await this.#firstOffset();
-    if (first === null || first > from) report(`the leader begins at ${first}`);
+  }
+
+  /** Whether each record in [from, to) waits, with its data, as a job of the protecting group. */
+  async #hasJobs(from: number, to: number): Promise<boolean> {
+    const { group } = this.#protection!;
+    if (group === undefined) return false;
+    const missing = new Set(this.#published.filter((offset) => offset >= from && offset < to));
+    const queue = this.#client.queue(RETAINED, { group });
+    for await (const job of queue.jobs("waiting", { ...CALL, previewBytes: DATA.length - 1 })) {
+      if (job.preview === DATA.slice(0, -1)) missing.delete(parseInt(job.id.split("@")[1]!));
+    }
+    return missing.size === 0;
   }
 
   async #firstOffset(): Promise<number | null> {
