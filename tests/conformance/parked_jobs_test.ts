@@ -7,9 +7,12 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
-import { poll } from "../support/poll.ts";
+import { poll, sleep } from "../support/poll.ts";
 
 type Handler = (job: HandlerJob) => Promise<unknown>;
+
+const ONCE = { attempts: 1 };
+const decline = () => Promise.reject(new Error("declined"));
 
 /** Stores enough entries for a run to rest. */
 const lengthen = (job: HandlerJob) =>
@@ -126,6 +129,218 @@ testsOnOneBroker("parked jobs", { durable: true }, {
       assertEquals(await job.result({ timeoutMs: 20_000 }), "stopped");
       assert(calls <= before + 1, `${calls - before} calls after the value`);
     }
+  }),
+
+  "a sleep that has ended comes before a step that pauses at once": onQueue(async (queue) => {
+    const ask = (job: HandlerJob) => job.step("ask", () => job.retryAfter(50));
+    const limit = (job: HandlerJob) => job.sleep("limit", 200);
+    const races: Handler[] = [
+      (job) => Promise.race([limit(job), ask(job)]),
+      (job) => Promise.race([ask(job), limit(job)]),
+      (job) => Promise.race([job.step("a", () => ask(job)), job.step("b", () => limit(job))]),
+    ];
+    await using _ = queue.work(async (job) => {
+      await races[job.data as number]!(job);
+      await job.step("tidy", () => sleep(5));
+      return await job.step("report", () => "late");
+    });
+    for (const at of races.keys()) {
+      assertEquals(await (await queue.add(at)).result({ timeoutMs: 20_000 }), "late");
+    }
+  }),
+
+  "a pause starts no further step of other branches": onQueue(async (queue) => {
+    const started: number[] = [];
+    let answers: Promise<void> | undefined;
+    await using _ = queue.work((job) =>
+      Promise.all([0, 1, 2].map(async (branch) => {
+        await job.step(`first ${branch}`, async () => {
+          await (answers ??= sleep(20));
+          if (branch < 2) return;
+          // By now the other steps have their outcomes, which are not stored yet.
+          for (let tick = 0; tick < 50; tick++) await Promise.resolve();
+          await job.retryAfter(1e9);
+        });
+        await job.step(`second ${branch}`, () => started.push(branch));
+      }))
+    );
+    await reaches(await queue.add(0), "retrying");
+    assertEquals(started, []);
+  }),
+
+  "a step's pause leaves the failure of another branch final": onQueue(async (queue) => {
+    for (const isNested of [false, true]) {
+      const calls: string[] = [];
+      const [refunding, paused] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const branches = (job: HandlerJob) =>
+        Promise.all([
+          job.step("ask", async () => {
+            await refunding.promise;
+            paused.resolve();
+            if (calls.push("ask") === 3) await job.retryAfter(50);
+          }),
+          job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).then(
+            () => "charged",
+            () =>
+              job.step("refund", async () => {
+                calls.push("refund");
+                refunding.resolve();
+                await paused.promise;
+                return "refunded";
+              }),
+          ),
+        ]).then(([, outcome]) => outcome);
+      await using _ = queue.work((job) =>
+        isNested ? job.step("order", () => branches(job)) : branches(job)
+      );
+      const outcome = await (await queue.add(0)).result();
+      assertEquals([outcome, calls], ["refunded", ["charge", "refund", "ask", "ask"]]);
+    }
+  }),
+
+  "a pause in a step that follows a failure leaves it final": onQueue(async (queue) => {
+    for (const isAtOnce of [true, false]) {
+      const calls: string[] = [];
+      await using _ = queue.work(async (job) => {
+        try {
+          await job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+        } catch {
+          await job.step("refund", async () => {
+            if (!isAtOnce) await sleep(5);
+            if (calls.push("refund") === 2) await job.retryAfter(50);
+          });
+        }
+      });
+      await (await queue.add(0)).result();
+      assertEquals(calls, ["charge", "refund", "refund"]);
+    }
+  }),
+
+  "a step's pause takes back the failure of a call that it has awaited": onQueue(async (queue) => {
+    for (const isNested of [false, true]) {
+      let runs = 0;
+      await using _ = queue.work((job) => {
+        const order = () => {
+          const charge = job.step("charge", () => ++runs > 1 || decline(), ONCE);
+          return job.step("use", () => charge.catch(() => job.retryAfter(50)));
+        };
+        return isNested ? job.step("order", order) : order();
+      });
+      assertEquals(await (await queue.add(0)).result({ timeoutMs: 20_000 }), true);
+    }
+  }),
+
+  "a failure that a pause has taken back leads to no further step": onQueue(async (queue) => {
+    for (const isNested of [false, true]) {
+      const calls: string[] = [];
+      await using _ = queue.work((job) => {
+        const declined = Promise.withResolvers<void>();
+        const order = () =>
+          Promise.all([
+            job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE)
+              .catch(async () => {
+                declined.resolve();
+                await sleep(50);
+                await job.step("refund", () => void calls.push("refund"));
+              }),
+            job.step("ask", () =>
+              calls.length > 1 || declined.promise.then(() => job.retryAfter(50))),
+            job.step("audit", () =>
+              sleep(1000)),
+          ]);
+        return isNested ? job.step("order", order) : order();
+      });
+      await (await queue.add(0)).result({ timeoutMs: 20_000 });
+      assertEquals(calls, ["charge", "charge"]);
+    }
+  }),
+
+  "a replay that a pause awaits does not act on a failure taken back": onQueue(async (queue) => {
+    const calls: string[] = [];
+    let asks = 0;
+    await using _ = queue.work((job) =>
+      Promise.all([
+        job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(async () => {
+          await job.idempotencyKey("refund");
+          await job.step("refund", () => void calls.push("refund"));
+        }),
+        job.step("audit", () => {}),
+        job.step("ask", () => ++asks > 3 || job.retryAfter(50)),
+      ])
+    );
+    await (await queue.add(0)).result({ timeoutMs: 20_000 });
+    assertEquals(calls.length, 2, calls.join());
+  }),
+
+  "each parallel step's pause takes back its own failure": onQueue(async (queue) => {
+    const runs = { a: 0, b: 0 };
+    await using _ = queue.work((job) =>
+      Promise.all(
+        (["a", "b"] as const).map((name) =>
+          job.step(name, () =>
+            job.step(`${name} charge`, () =>
+              sleep(5).then(() =>
+                ++runs[name] > 1 || decline()
+              ), ONCE)
+              .catch(() =>
+                sleep(50).then(() => job.retryAfter(50))
+              ))
+        ),
+      )
+    );
+    assertEquals(await (await queue.add(0)).result({ timeoutMs: 20_000 }), [true, true]);
+  }),
+
+  "a pause leaves a failure final whose response is yet to be replayed": onQueue(async (queue) => {
+    const calls: string[] = [];
+    await using _ = queue.work((job) => {
+      const [declined, refunded] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const pay = job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(
+        async () => {
+          declined.resolve();
+          await sleep(50);
+          await job.step("refund", () => void calls.push("refund"));
+          refunded.resolve();
+        },
+      );
+      const ask = job.step("ask", async () => {
+        await (calls.length < 2 ? refunded : declined).promise;
+        if (calls.push("ask") < 5) await job.retryAfter(50);
+      });
+      return Promise.all([ask, pay]);
+    });
+    await (await queue.add(0)).result({ timeoutMs: 20_000 });
+    assertEquals(calls, ["charge", "refund", "ask", "ask", "ask"]);
+  }),
+
+  "a pause takes back only the latest of a step's failures": onQueue(async (queue) => {
+    const calls: string[] = [];
+    const once = (name: string) => calls.includes(name) || (calls.push(name), decline());
+    await using _ = queue.work((job) =>
+      job.step("order", () =>
+        Promise.all([
+          job.step("charge", () => once("charge"), ONCE)
+            .catch(() => sleep(200).then(() => job.step("refund", () => "refunded"))),
+          job.step("mail", () => sleep(20).then(() => once("mail")), ONCE)
+            .catch(() => job.retryAfter(50)),
+        ]))
+    );
+    assertEquals(await (await queue.add(0)).result(), ["refunded", true]);
+  }),
+
+  "a paused step does not time out while another one runs": onQueue(async (queue) => {
+    const limited = { ...ONCE, timeoutMs: 2000 };
+    await using _ = queue.work((job) => {
+      let isFirstRun = false;
+      const slow = () => job.step("slow", () => (isFirstRun = true, sleep(2500)));
+      const ask = () => job.step("ask", () => isFirstRun && job.retryAfter(50), limited);
+      return job.data === "beside"
+        ? Promise.all([slow(), job.step("outer", ask, limited)])
+        : job.step("outer", () => Promise.all([slow(), ask()]), limited);
+    });
+    await (await queue.add("beside")).result();
+    const inside = await queue.add("inside");
+    await assertRejects(() => inside.result(), JobError, "timed out");
   }),
 
   "a report that comes while the job is parked is made by a replay": onQueue(async (queue) => {

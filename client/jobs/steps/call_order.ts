@@ -95,6 +95,11 @@ export class CallOrder {
     return this.#calls.values().every(({ outer, state }) => !outer && state.is === "waiting");
   }
 
+  /** Whether a call has an outcome, and has not settled. */
+  get hasOutcomes(): boolean {
+    return this.#calls.values().some(({ state }) => "rank" in state);
+  }
+
   /** Whether the turn in which the last call settled is still running. */
   get isInTurn(): boolean {
     return this.#isInTurn;

@@ -201,6 +201,7 @@ async function runFunction(
   const limited = () =>
     new Promise((resolve, reject) => {
       stopTimer = backgroundTimeout(() => {
+        if (run.isPaused(call)) return;
         const message = `the step "${name}" timed out after ${timeoutMs} ms`;
         const error = new TimeoutError(timeoutMs, { message, operation: OPERATION });
         reject(error);

@@ -34,6 +34,8 @@ export class StepFailures {
   #calls = 0;
   /** The failure that the handler got last, unless another call has settled since. */
   #latest: Failure | undefined;
+  /** The same for the function of each step, whatever has settled outside of it. */
+  readonly #latestIn = new WeakMap<Call, Failure | undefined>();
 
   constructor(store: StepStore) {
     this.#store = store;
@@ -70,8 +72,8 @@ export class StepFailures {
     this.#calls++;
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
-    const latest = this.#latest;
-    if (latest !== undefined && latest.call.outer === call.outer) latest.hasLedToCall = true;
+    const latest = this.#latestOf(call.outer);
+    if (latest !== undefined) latest.hasLedToCall = true;
   }
 
   /** Whether this run has made the call `name`. */
@@ -79,13 +81,9 @@ export class StepFailures {
     return this.#called.has(name);
   }
 
-  /** The entry of the failure that the handler got last, unless a call has settled since. */
-  get latest(): Entry | undefined {
-    return this.#latest?.entry;
-  }
-
   /** Notes that a call has settled, with `failure` if it threw. */
-  settled(failure: Failure | undefined): void {
+  settled({ outer }: Call, failure: Failure | undefined): void {
+    if (outer !== undefined) this.#latestIn.set(outer, failure);
     if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;
   }
 
@@ -116,18 +114,33 @@ export class StepFailures {
   }
 
   /**
-   * Makes the calls run again whose failures a `retryAfter` may respond to. If the run has only
-   * replayed, those include all that led to no call; otherwise every run would end the same way.
-   * In the turn of the latest failure (`isAtOnce`), no call that it led to has started.
+   * The failure that a `retryAfter` of the handler, or of `step`, responds to. In the turn of the
+   * latest failure (`isAtOnce`), no call that it led to has started.
    */
-  forgetForRetry(isAtOnce: boolean, hasOnlyReplayed: boolean): void {
-    const latest = this.#latest?.hasLedToCall && !isAtOnce ? undefined : this.#latest;
+  causeOfRetry(step: Call | undefined, isAtOnce: boolean): Failure | undefined {
+    const own = this.#latestOf(step);
+    if (own !== undefined && (!own.hasLedToCall || (isAtOnce && own === this.#latest))) return own;
+    // A step may await a call of its callers, or be on another branch that is replayed sooner.
+    for (let each = step; each !== undefined; each = each.outer) {
+      const other = this.#latestOf(each.outer);
+      if (other === undefined || other.hasLedToCall) continue;
+      const caller = each.outer?.name ?? "";
+      if (this.#missedAfter(other.entry).every((missed) => missed.in !== caller)) return other;
+    }
+    return undefined;
+  }
+
+  /**
+   * Makes the call of `cause` run again. If there is none and the run has only replayed,
+   * it takes all that led to no call; otherwise every run would end the same way.
+   */
+  forgetForRetry(cause: Failure | undefined, hasOnlyReplayed: boolean): void {
     // A step that has passed on the failure of a call inside it would only meet that again.
-    const causes = latest === undefined ? [] : this.#causing(latest.error);
+    const causes = cause === undefined ? [] : this.#causing(cause.error);
     for (const failure of this.#all) {
-      const isStuck = hasOnlyReplayed && latest === undefined && !failure.hasLedToCall;
-      const isInner = causes.includes(failure) && isInside(failure.call, latest!.call);
-      if (failure === latest || isInner || isStuck) this.#store.forget(failure.entry);
+      const isStuck = hasOnlyReplayed && cause === undefined && !failure.hasLedToCall;
+      const isInner = causes.includes(failure) && isInside(failure.call, cause!.call);
+      if (failure === cause || isInner || isStuck) this.#store.forget(failure.entry);
     }
   }
 
@@ -137,6 +150,12 @@ export class StepFailures {
     return [...this.#all]
       .filter((each) => causing.includes(each) || !this.#isPassed(each))
       .map(({ entry }) => entry.name);
+  }
+
+  /** The latest failure of a call that the function of `step`, or the handler, has made itself. */
+  #latestOf(step: Call | undefined): Failure | undefined {
+    if (step !== undefined) return this.#latestIn.get(step);
+    return this.#latest?.call.outer === undefined ? this.#latest : undefined;
   }
 
   /** Whether the handler has made any call since it got the error. */
