@@ -8,6 +8,7 @@ import fc from "fast-check";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll, sleep } from "../support/poll.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
 
 type Handler = (job: HandlerJob) => Promise<unknown>;
 
@@ -329,6 +330,7 @@ testsOnOneBroker("parked jobs", { durable: true }, {
   }),
 
   "a paused step does not time out while another one runs": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
     const limited = { ...ONCE, timeoutMs: 2000 };
     await using _ = queue.work((job) => {
       let isFirstRun = false;
