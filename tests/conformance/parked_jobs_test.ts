@@ -231,7 +231,7 @@ testsOnOneBroker("parked jobs", { durable: true }, {
     }
   }),
 
-  "a failure that a pause has taken back leads to no further step": onQueue(async (queue) => {
+  "a failure is either taken back or compensated, never both": onQueue(async (queue) => {
     for (const isNested of [false, true]) {
       const calls: string[] = [];
       await using _ = queue.work((job) => {
@@ -252,7 +252,8 @@ testsOnOneBroker("parked jobs", { durable: true }, {
         return isNested ? job.step("order", order) : order();
       });
       await (await queue.add(0)).result({ timeoutMs: 20_000 });
-      assertEquals(calls, ["charge", "charge"]);
+      // A pause ends the handler at once, but a step's function continues.
+      assertEquals(calls, ["charge", isNested ? "refund" : "charge"]);
     }
   }),
 
@@ -343,6 +344,95 @@ testsOnOneBroker("parked jobs", { durable: true }, {
     await (await queue.add("beside")).result();
     const inside = await queue.add("inside");
     await assertRejects(() => inside.result(), JobError, "timed out");
+  }),
+
+  "one pause takes back the failures of a whole fan-out in a step": onQueue(async (queue) => {
+    const failed = new Set<string>();
+    const once = (name: string) => failed.has(name) || (failed.add(name), decline());
+    let runs = 0;
+    await using _ = queue.work((job) =>
+      job.step("order", () => {
+        runs++;
+        const mail = (name: string) =>
+          job.step(name, () => once(name), ONCE).catch(() => job.retryAfter(50));
+        return Promise.all([...[..."abcd"].map(mail), job.step("audit", () => sleep(1000))]);
+      })
+    );
+    await (await queue.add(0)).result();
+    assertEquals(runs, 2);
+  }),
+
+  "a step that continues past a pause inside it runs its further steps": onQueue(async (queue) => {
+    await using _ = queue.work((job) =>
+      job.step("order", async () => {
+        const mail = job.step("mail", decline, ONCE).catch(() => job.retryAfter(50));
+        await Promise.race([mail, job.step("mirror", () => sleep(200))]);
+        return await job.step("ship", () => "shipped");
+      })
+    );
+    assertEquals(await (await queue.add(0)).result({ timeoutMs: 20_000 }), "shipped");
+  }),
+
+  "a step that continues past a pause inside it can still time out": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
+    await using _ = queue.work((job) =>
+      job.step("order", async () => {
+        await job.step("ask", () => void job.retryAfter(50));
+        await new Promise(() => {});
+      }, { ...ONCE, timeoutMs: 1000 })
+    );
+    const job = await queue.add(0);
+    await assertRejects(() => job.result({ timeoutMs: 20_000 }), JobError, "timed out");
+  }),
+
+  "a step that compensates a call of its caller leaves it final": onQueue(async (queue) => {
+    for (const isNested of [false, true]) {
+      const calls: string[] = [];
+      await using _ = queue.work((job) => {
+        const refund = () =>
+          job.step("refund", () => calls.push("refund") > 2 || job.retryAfter(50));
+        const order = () => {
+          const charge = job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+          return job.step("settle", () => charge.catch(refund));
+        };
+        return isNested ? job.step("order", order) : order();
+      });
+      await (await queue.add(0)).result({ timeoutMs: 20_000 });
+      assertEquals(calls, ["charge", "refund", "refund"]);
+    }
+  }),
+
+  "a deploy can replace the response to a failure with a pause": onQueue(async (queue) => {
+    let [runs, isDeployed] = [0, false];
+    await using _ = queue.work((job) =>
+      job.step("charge", () => ++runs > 1 || decline(), ONCE).catch(async () => {
+        if (isDeployed) await job.retryAfter(50);
+        await job.step("alert", () => {});
+        await job.waitFor("fixed");
+      })
+    );
+    const job = await queue.add(0);
+    await reaches(job, "parked");
+    isDeployed = true;
+    await job.send("fixed", 1);
+    assertEquals(await job.result({ timeoutMs: 20_000 }), true);
+  }),
+
+  "a pause beside a compensation inside a step leaves the failure final": onQueue(async (queue) => {
+    const calls: string[] = [];
+    await using _ = queue.work((job) =>
+      job.step(
+        "order",
+        () =>
+          job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(() => {
+            const isFirstRun = calls.length === 1;
+            const refund = job.step("refund", () => void calls.push("refund"));
+            return Promise.all([refund, isFirstRun && job.retryAfter(50)]);
+          }),
+      )
+    );
+    await (await queue.add(0)).result({ timeoutMs: 20_000 });
+    assertEquals(calls, ["charge", "refund"]);
   }),
 
   "a report that comes while the job is parked is made by a replay": onQueue(async (queue) => {

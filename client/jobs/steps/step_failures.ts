@@ -34,8 +34,10 @@ export class StepFailures {
   #calls = 0;
   /** The failure that the handler got last, unless another call has settled since. */
   #latest: Failure | undefined;
-  /** The same for the function of each step, whatever has settled outside of it. */
+  /** The failure that each step's function got last, unless one of its calls has settled since. */
   readonly #latestIn = new WeakMap<Call, Failure | undefined>();
+  /** Failures to take back when the run ends, unless their caller makes another call first. */
+  readonly #deferred = new Set<Failure>();
 
   constructor(store: StepStore) {
     this.#store = store;
@@ -74,6 +76,9 @@ export class StepFailures {
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
     const latest = this.#latestOf(call.outer);
     if (latest !== undefined) latest.hasLedToCall = true;
+    for (const each of this.#deferred) {
+      if (each.call.outer === call.outer) this.#deferred.delete(each);
+    }
   }
 
   /** Whether this run has made the call `name`. */
@@ -115,24 +120,25 @@ export class StepFailures {
 
   /**
    * The failure that a `retryAfter` of the handler, or of `step`, responds to. In the turn of the
-   * latest failure (`isAtOnce`), no call that it led to has started.
+   * handler's latest failure (`isAtOnce`), the calls that it led to have not started, and never do.
    */
   causeOfRetry(step: Call | undefined, isAtOnce: boolean): Failure | undefined {
     const own = this.#latestOf(step);
-    if (own !== undefined && (!own.hasLedToCall || (isAtOnce && own === this.#latest))) return own;
-    // A step may await a call of its callers, or be on another branch that is replayed sooner.
-    for (let each = step; each !== undefined; each = each.outer) {
-      const other = this.#latestOf(each.outer);
-      if (other === undefined || other.hasLedToCall) continue;
-      const caller = each.outer?.name ?? "";
-      if (this.#missedAfter(other.entry).every((missed) => missed.in !== caller)) return other;
-    }
-    return undefined;
+    if (own !== undefined && (!own.hasLedToCall || (isAtOnce && step === undefined))) return own;
+    // A step may await a call of its callers.
+    const latest = this.#latest;
+    if (step === undefined || latest === undefined || this.#isPassed(latest)) return undefined;
+    const { outer } = latest.call;
+    if (outer !== undefined && !isInside(step, outer)) return undefined;
+    // An earlier run may have compensated the failure with a call that is yet to be replayed.
+    const callers: unknown[] = [outer?.name ?? "", step.name];
+    const hasLed = this.#missedAfter(latest.entry).some((each) => callers.includes(each.in));
+    return hasLed ? undefined : latest;
   }
 
   /**
-   * Makes the call of `cause` run again. If there is none and the run has only replayed,
-   * it takes all that led to no call; otherwise every run would end the same way.
+   * Makes the call of `cause` run again. If there is no cause and the run has only replayed, it
+   * takes all failures that led to no call; otherwise every run would end the same way.
    */
   forgetForRetry(cause: Failure | undefined, hasOnlyReplayed: boolean): void {
     // A step that has passed on the failure of a call inside it would only meet that again.
@@ -142,6 +148,16 @@ export class StepFailures {
       const isInner = causes.includes(failure) && isInside(failure.call, cause!.call);
       if (failure === cause || isInner || isStuck) this.#store.forget(failure.entry);
     }
+  }
+
+  /** Leaves `cause` to `forgetDeferred`, because its caller may still compensate it. */
+  defer(cause: Failure): void {
+    this.#deferred.add(cause);
+  }
+
+  /** Makes the calls of the deferred failures run again. Call it when the run ends. */
+  forgetDeferred(): void {
+    for (const cause of this.#deferred) this.forgetForRetry(cause, false);
   }
 
   /** The calls that a retry of the job, which is dead because of `error`, must run again. */
