@@ -2,6 +2,7 @@
 
 import { assertStringIncludes } from "@std/assert";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { freePorts } from "../../tests/support/free_ports.ts";
 import { ControlPlane } from "./control_plane/control_plane_client.ts";
 
 async function failureOf(url: string, client?: Deno.HttpClient): Promise<string> {
@@ -32,8 +33,8 @@ Deno.test("an unreachable control plane: the log line names the cause", async ()
   for (const [url, expected, client] of cases) {
     assertStringIncludes(await failureOf(url, client), expected);
   }
-  await plain.shutdown();
-  assertStringIncludes(await failureOf(`http://127.0.0.1:${http}`), "Connection refused");
+  const [closed] = await freePorts(1);
+  assertStringIncludes(await failureOf(`http://127.0.0.1:${closed}`), "Connection refused");
 });
 
 Deno.test("an expired control plane certificate is reported in the log", async () => {
