@@ -54,6 +54,7 @@ import "./job_lifecycle_slow_test.ts";
 import "./job_options_test.ts";
 import "./job_output_test.ts";
 import "./job_overlap_test.ts";
+import "./job_pauses_test.ts";
 import "./job_recovery_test.ts";
 import "./job_request_test.ts";
 import "./job_steps_slow_test.ts";

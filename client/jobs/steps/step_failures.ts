@@ -1,6 +1,6 @@
 // The failures that a run's calls have thrown to the handler (spec/jobs.md §8). Rule: such a
 // failure is final. Only a `retryAfter` that responds to it, or a retry of the dead job, makes its
-// call run again.
+// call run again, and a `retryAfter` only if no stored call depends on the failure.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { type Call, isInside } from "./call_order.ts";
@@ -21,8 +21,18 @@ export interface Failure {
   readonly replayed?: ErrorWatch | undefined;
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
-  /** Whether the handler made a call on receiving the error, before anything else settled. */
-  hasLedToCall?: true;
+  /** The calls that its caller made on receiving the error, before another of its calls settled. */
+  ledTo?: Call[];
+  /** Whether a pause has responded to it at once, so that the calls of `ledTo` must not start. */
+  hasPaused?: true;
+}
+
+/** The final failures of a step that a `retryAfter` has taken back, before the step runs again. */
+export interface TakenBack {
+  readonly call: Call;
+  readonly entries: readonly Entry[];
+  /** The position of the `retried` entry. */
+  readonly position: number;
 }
 
 export class StepFailures {
@@ -32,12 +42,15 @@ export class StepFailures {
   readonly #all = new Set<Failure>();
   readonly #watches: [name: string, ErrorWatch][] = [];
   #calls = 0;
-  /** The failure that the handler got last, unless another call has settled since. */
-  #latest: Failure | undefined;
-  /** The failure that each step's function got last, unless one of its calls has settled since. */
-  readonly #latestIn = new WeakMap<Call, Failure | undefined>();
-  /** Failures to take back when the run ends, unless their caller makes another call first. */
-  readonly #deferred = new Set<Failure>();
+  /**
+   * The failure that each step's function got last, unless one of its calls has settled since. The
+   * key for the handler is `this`.
+   */
+  readonly #latest = new WeakMap<object, Failure | undefined>();
+  /** The failures that pauses take back. */
+  readonly #takenBack = new Set<Failure>();
+  /** For a step whose failure was taken back and yet stays final, the call that depends on it. */
+  readonly #dependents = new Map<string, string>();
 
   constructor(store: StepStore) {
     this.#store = store;
@@ -69,16 +82,14 @@ export class StepFailures {
     });
   }
 
-  /** Notes that the handler has made a call. */
-  called(call: Call): void {
+  /** Notes that the handler has made a call, and returns the failure that has led to it. */
+  called(call: Call): Failure | undefined {
     this.#calls++;
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
-    const latest = this.#latestOf(call.outer);
-    if (latest !== undefined) latest.hasLedToCall = true;
-    for (const each of this.#deferred) {
-      if (each.call.outer === call.outer) this.#deferred.delete(each);
-    }
+    const latest = this.#latest.get(call.outer ?? this);
+    if (latest !== undefined) (latest.ledTo ??= []).push(call);
+    return latest;
   }
 
   /** Whether this run has made the call `name`. */
@@ -88,8 +99,8 @@ export class StepFailures {
 
   /** Notes that a call has settled, with `failure` if it threw. */
   settled({ outer }: Call, failure: Failure | undefined): void {
-    if (outer !== undefined) this.#latestIn.set(outer, failure);
-    if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;
+    this.#latest.set(outer ?? this, failure);
+    if (failure !== undefined) failure.callsBefore = this.#calls;
   }
 
   /** Whether `error` is, or was caused by, the failure of a call. */
@@ -119,45 +130,64 @@ export class StepFailures {
   }
 
   /**
-   * The failure that a `retryAfter` of the handler, or of `step`, responds to. In the turn of the
-   * handler's latest failure (`isAtOnce`), the calls that it led to have not started, and never do.
+   * The failure that a `retryAfter` of the handler, or of `step`, responds to. A call that it has
+   * led to, and that has not started, may be the next one of a limited fan-out.
    */
-  causeOfRetry(step: Call | undefined, isAtOnce: boolean): Failure | undefined {
-    const own = this.#latestOf(step);
-    if (own !== undefined && (!own.hasLedToCall || (isAtOnce && step === undefined))) return own;
-    // A step may await a call of its callers.
-    const latest = this.#latest;
-    if (step === undefined || latest === undefined || this.#isPassed(latest)) return undefined;
-    const { outer } = latest.call;
-    if (outer !== undefined && !isInside(step, outer)) return undefined;
-    // An earlier run may have compensated the failure with a call that is yet to be replayed.
-    const callers: unknown[] = [outer?.name ?? "", step.name];
-    const hasLed = this.#missedAfter(latest.entry).some((each) => callers.includes(each.in));
-    return hasLed ? undefined : latest;
+  causeOfRetry(step: Call | undefined): Failure | undefined {
+    const latest = this.#latest.get(step ?? this);
+    const hasStarted = ({ state }: Call) => state.is !== "loading" && state.is !== "held";
+    return latest?.ledTo?.some(hasStarted) ? undefined : latest;
+  }
+
+  /** The failures of the handler's calls, or of those in `step`, that have led to no call. */
+  unanswered(step: Call | undefined): Failure[] {
+    return [...this.#all].filter(({ call, callsBefore, ledTo }) =>
+      call.outer === step && callsBefore !== undefined && ledTo === undefined
+    );
   }
 
   /**
-   * Makes the call of `cause` run again. If there is no cause and the run has only replayed, it
-   * takes all failures that led to no call; otherwise every run would end the same way.
+   * Marks `failure` for `forget`, and returns what it has marked. That includes a failure that the
+   * step has passed on from a call inside it, which it would only meet again.
    */
-  forgetForRetry(cause: Failure | undefined, hasOnlyReplayed: boolean): void {
-    // A step that has passed on the failure of a call inside it would only meet that again.
-    const causes = cause === undefined ? [] : this.#causing(cause.error);
-    for (const failure of this.#all) {
-      const isStuck = hasOnlyReplayed && cause === undefined && !failure.hasLedToCall;
-      const isInner = causes.includes(failure) && isInside(failure.call, cause!.call);
-      if (failure === cause || isInner || isStuck) this.#store.forget(failure.entry);
-    }
+  takeBack(failure: Failure): Failure[] {
+    const inner = this.#causing(failure.error).filter(({ call }) => isInside(call, failure.call));
+    for (const each of [failure, ...inner]) this.#takenBack.add(each);
+    return [failure, ...inner];
   }
 
-  /** Leaves `cause` to `forgetDeferred`, because its caller may still compensate it. */
-  defer(cause: Failure): void {
-    this.#deferred.add(cause);
+  /** Notes that the calls of these failures run again. @throws {FelixError} */
+  forget(failures: Iterable<Failure> = this.#takenBack): void {
+    for (const { entry } of failures) this.#store.forget(entry);
   }
 
-  /** Makes the calls of the deferred failures run again. Call it when the run ends. */
-  forgetDeferred(): void {
-    for (const cause of this.#deferred) this.forgetForRetry(cause, false);
+  /** What a pause has taken back of the step `call`, if a stored call may still depend on that. */
+  inDoubt(call: Call): TakenBack | undefined {
+    const all = this.#store.entriesOf(call.name);
+    const at = all.findLastIndex(({ kind }) => kind !== "uncaught");
+    const last = all[at];
+    if (last?.kind !== "retried") return undefined;
+    const before = all.slice(0, at);
+    const cleared = before.slice(before.findLastIndex(({ kind }) => kind === "retried") + 1);
+    // The retry of a dead job runs the step again, whatever has followed its failure.
+    if (cleared.some(({ kind }) => kind === "uncaught")) return undefined;
+    const entries = cleared.filter(({ kind, until }) => kind === "failed" && until === undefined);
+    const takenBack = { call, entries, position: last.position };
+    return entries.length > 0 && this.#dependentOf(takenBack) !== undefined ? takenBack : undefined;
+  }
+
+  /** Whether the failure stays final. Call it once the entries before `position` were replayed. */
+  stands(takenBack: TakenBack): boolean {
+    const dependent = this.#dependentOf(takenBack);
+    if (dependent !== undefined) this.#dependents.set(takenBack.call.name, dependent);
+    return dependent !== undefined;
+  }
+
+  /** Says why a pause cannot make the call of `failure` run again; `undefined` if it can. */
+  refusalOf({ entry: { name } }: Failure): string | undefined {
+    const dependent = this.#dependents.get(name);
+    return dependent && `"${name}" does not run again after retryAfter, because "${dependent}" ` +
+        "may have compensated its failure: to run it, throw its error and retry the dead job";
   }
 
   /** The calls that a retry of the job, which is dead because of `error`, must run again. */
@@ -168,10 +198,18 @@ export class StepFailures {
       .map(({ entry }) => entry.name);
   }
 
-  /** The latest failure of a call that the function of `step`, or the handler, has made itself. */
-  #latestOf(step: Call | undefined): Failure | undefined {
-    if (step !== undefined) return this.#latestIn.get(step);
-    return this.#latest?.call.outer === undefined ? this.#latest : undefined;
+  /**
+   * A call that the same function made between the failure and the pause, and that this run has not
+   * made without the failure. A step that has not ended has only the entries of the calls in it.
+   */
+  #dependentOf({ call, entries, position }: TakenBack): string | undefined {
+    const isUnmade = (step: string) =>
+      !this.#called.has(step) && this.#store.entriesOf(step).length === 0;
+    return this.#dependents.get(call.name) ??
+      this.#missedAfter(entries.at(-1)!).find((each) =>
+        each.position < position &&
+        (each.in === (call.outer?.name ?? "") || (each.in && isUnmade(each.in)))
+      )?.name;
   }
 
   /** Whether the handler has made any call since it got the error. */

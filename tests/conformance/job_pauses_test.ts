@@ -1,0 +1,549 @@
+// What `job.retryAfter` does to the other calls of its job (spec/jobs.md §8). Above all, it must
+// never run a failed step again whose failure the handler has compensated.
+
+import type { HandlerJob, JobHandle } from "@felix/client";
+import { JobError } from "@felix/client/errors";
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { onQueue } from "../support/dev_client.ts";
+import { testsOnOneBroker } from "../support/one_broker.ts";
+import { poll, sleep } from "../support/poll.ts";
+import { captureWarnings, DEAD } from "../support/warnings.ts";
+
+type Handler = (job: HandlerJob) => Promise<unknown>;
+type Run = () => Promise<unknown>;
+
+const ONCE = { attempts: 1 };
+const SOON = { timeoutMs: 20_000 };
+const STANDS = /"charge" does not run again/;
+const decline = () => Promise.reject(new Error("declined"));
+
+const reaches = (job: JobHandle, ...states: string[]) =>
+  poll(async () => states.includes((await job.info())!.state), { everyMs: 2 });
+
+async function chain(job: HandlerJob, length: number): Promise<void> {
+  for (let at = 0; at < length; at++) await job.step(`link ${at}`, () => sleep(5));
+}
+
+/** Ways in which a handler gets from the failure of `charge` to `respond`. */
+const DETOURS: Record<string, (job: HandlerJob, charge: Run, respond: Run) => Promise<unknown>> = {
+  "at once": (job, charge, respond) => Promise.all([charge().catch(respond), chain(job, 3)]),
+  "after a log line": (job, charge, respond) =>
+    Promise.all([charge().catch(() => job.log("declined").then(respond)), chain(job, 3)]),
+  "after I/O": (job, charge, respond) =>
+    Promise.all([charge().catch(() => sleep(20).then(respond)), chain(job, 20)]),
+  "after another step": async (job, charge, respond) => {
+    const [{ status }] = await Promise.allSettled([charge(), job.step("slow", () => sleep(20))]);
+    if (status === "rejected") await respond();
+  },
+  "after a chain": async (job, charge, respond) => {
+    const [{ status }] = await Promise.allSettled([charge(), chain(job, 3)]);
+    if (status === "rejected") await respond();
+  },
+  "after a sleep": async (job, charge, respond) => {
+    const [{ status }] = await Promise.allSettled([charge(), job.sleep("nap", 100)]);
+    if (status === "rejected") await respond();
+  },
+  "by a late await": async (job, charge, respond) => {
+    const charging = charge();
+    charging.catch(() => {});
+    await chain(job, 3);
+    await charging.catch(respond);
+  },
+  "through a step": async (job, charge, respond) => {
+    const [{ status }] = await Promise.allSettled([job.step("pay", charge, ONCE), chain(job, 3)]);
+    if (status === "rejected") await respond();
+  },
+};
+
+/** Runs `handler` as it is, and then inside a step. */
+const plainAndNested = (handler: Handler): Handler[] => [
+  handler,
+  (job) => job.step("order", () => handler(job)),
+];
+
+testsOnOneBroker("job pauses", { durable: true }, {
+  "a pause that responds to a failure runs its step again": onQueue(async (queue) => {
+    for (const [name, detour] of Object.entries(DETOURS)) {
+      let charges = 0;
+      const handlers = plainAndNested((job) => {
+        const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
+        return detour(job, charge, () => job.retryAfter(20));
+      });
+      for (const handler of handlers) {
+        charges = 0;
+        await using _ = queue.work(handler);
+        await (await queue.add(name)).result(SOON).catch(() => {});
+        assertEquals(charges, 2, name);
+      }
+    }
+  }),
+
+  "pauses that follow a compensation leave its failure final": onQueue(async (queue) => {
+    for (const [name, detour] of Object.entries(DETOURS)) {
+      let [calls, polls]: [string[], number] = [[], 0];
+      const handlers = plainAndNested(async (job) => {
+        const charge = () => job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+        let isRefunded = false;
+        await detour(job, charge, async () => {
+          isRefunded = await job.step("refund", () => calls.push("refund") > 0);
+        });
+        if (++polls < 5) await job.retryAfter(20);
+        return isRefunded;
+      });
+      for (const handler of handlers) {
+        [calls, polls] = [[], 0];
+        await using _ = queue.work(handler);
+        const isRefunded = await (await queue.add(name)).result(SOON);
+        assertEquals([calls, isRefunded], [["charge", "refund"], true], name);
+      }
+    }
+  }),
+
+  "a pause that only a replay makes leaves a compensated failure final": onQueue(async (queue) => {
+    using warnings = captureWarnings(STANDS);
+    let [calls, catches]: [string[], number] = [[], 0];
+    const handlers = plainAndNested((job) =>
+      job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(async () => {
+        if ([2, 3].includes(++catches)) await job.retryAfter(20);
+        await job.step("refund", () => calls.push("refund"));
+        await job.sleep("grace", 100);
+        return "refunded";
+      })
+    );
+    for (const handler of handlers) {
+      [calls, catches] = [[], 0];
+      await using _ = queue.work(handler);
+      const outcome = await (await queue.add(0)).result(SOON);
+      assertEquals([outcome, calls], ["refunded", ["charge", "refund"]]);
+    }
+    assertEquals(warnings.texts.filter((text) => text.includes('"refund"')).length, 2);
+  }),
+
+  "a failure that stays final does so in each attempt of its step": onQueue(async (queue) => {
+    const calls: string[] = [];
+    let polls = 0;
+    await using _ = queue.work((job) =>
+      job.step("order", async ({ attempt }) => {
+        const charge = () => job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+        await DETOURS["after another step"]!(job, charge, () =>
+          job.step("refund", () =>
+            calls.push("refund")));
+        if (++polls < 3) {
+          await job.retryAfter(20);
+        }
+        if (attempt === 1) {
+          throw new Error("once more");
+        }
+      }, { backoff: { baseMs: 1 } })
+    );
+    await (await queue.add(0)).result(SOON);
+    assertEquals(calls, ["charge", "refund"]);
+  }),
+
+  "after a deploy, only a retry repeats a compensated step": onQueue(async (queue) => {
+    using warnings = captureWarnings(STANDS, DEAD);
+    let [runs, version] = [0, 1];
+    await using _ = queue.work((job) =>
+      job.step("charge", () => ++runs > 1 || decline(), ONCE).catch(async (error) => {
+        if (version === 2) await job.retryAfter(20);
+        if (version === 3) throw error;
+        await job.step("refund", () => {});
+        await job.waitFor("fixed");
+      })
+    );
+    const job = await queue.add(0);
+    await reaches(job, "parked");
+    version = 2;
+    await job.send("fixed", 1);
+    await poll(() => warnings.texts.length > 0);
+    version = 3;
+    await reaches(job, "dead");
+    assertEquals(runs, 1);
+    await job.retry();
+    assertEquals(await job.result(SOON), true);
+  }),
+
+  "a step's pauses do not repeat a failed step beside it": onQueue(async (queue) => {
+    let [charges, asks] = [0, 0];
+    const handlers = plainAndNested((job) =>
+      Promise.allSettled([
+        job.step("charge", () => (charges++, decline()), ONCE),
+        job.step("ask", () => sleep(20).then(() => ++asks > 3 || job.retryAfter(20))),
+      ])
+    );
+    for (const handler of handlers) {
+      [charges, asks] = [0, 0];
+      await using _ = queue.work((job) => handler(job).then(() => {}));
+      await (await queue.add(0)).result(SOON);
+      assertEquals(charges, 1);
+    }
+  }),
+
+  "a failure that one step compensates stays final if another pauses": onQueue(async (queue) => {
+    let [calls, pauses]: [string[], number] = [[], 0];
+    const handlers = plainAndNested((job) => {
+      const charge = job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+      const refund = () => job.step("refund", () => calls.push("refund"));
+      return Promise.all([
+        job.step("use", () => charge.catch(() => ++pauses > 2 || job.retryAfter(20))),
+        job.step("settle", () => charge.catch(refund)),
+      ]);
+    });
+    for (const handler of handlers) {
+      [calls, pauses] = [[], 0];
+      await using _ = queue.work(handler);
+      await (await queue.add(0)).result(SOON);
+      assertEquals(calls, ["charge", "refund"]);
+    }
+  }),
+
+  "a value that has waited for a pause comes before the paused step": onQueue(async (queue) => {
+    for (const scope of [{ wholeQueue: true }, { wholeKey: true }]) {
+      let calls = 0;
+      await using _ = queue.work((job) => {
+        const stop = job.waitFor("stop");
+        return Promise.race([stop, job.step("ask", () => (calls++, job.retryAfter(300, scope)))]);
+      });
+      const job = await queue.add(0, { key: "ada" });
+      await reaches(job, "parked", "retrying");
+      await job.send("stop", "stopped");
+      const before = calls;
+      assertEquals(await job.result(SOON), "stopped");
+      assert(calls <= before + 1, `${calls - before} calls after the value`);
+    }
+  }),
+
+  "a sleep that has ended comes before a step that pauses at once": onQueue(async (queue) => {
+    const ask = (job: HandlerJob) => job.step("ask", () => job.retryAfter(50));
+    const limit = (job: HandlerJob) => job.sleep("limit", 200);
+    const races: Handler[] = [
+      (job) => Promise.race([limit(job), ask(job)]),
+      (job) => Promise.race([ask(job), limit(job)]),
+      (job) => Promise.race([job.step("a", () => ask(job)), job.step("b", () => limit(job))]),
+    ];
+    await using _ = queue.work(async (job) => {
+      await races[job.data as number]!(job);
+      await job.step("tidy", () => sleep(5));
+      return await job.step("report", () => "late");
+    });
+    for (const at of races.keys()) {
+      assertEquals(await (await queue.add(at)).result(SOON), "late");
+    }
+  }),
+
+  "a pause starts no further step of other branches": onQueue(async (queue) => {
+    const started: number[] = [];
+    let answers: Promise<void> | undefined;
+    await using _ = queue.work((job) =>
+      Promise.all([0, 1, 2].map(async (branch) => {
+        await job.step(`first ${branch}`, async () => {
+          await (answers ??= sleep(20));
+          if (branch < 2) return;
+          // By now the other steps have their outcomes, which are not stored yet.
+          for (let tick = 0; tick < 50; tick++) await Promise.resolve();
+          await job.retryAfter(1e9);
+        });
+        await job.step(`second ${branch}`, () => started.push(branch));
+      }))
+    );
+    await reaches(await queue.add(0), "retrying");
+    assertEquals(started, []);
+  }),
+
+  "a step's pause leaves the failure of another branch final": onQueue(async (queue) => {
+    for (const isNested of [false, true]) {
+      const calls: string[] = [];
+      const [refunding, paused] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const branches = (job: HandlerJob) =>
+        Promise.all([
+          job.step("ask", async () => {
+            await refunding.promise;
+            paused.resolve();
+            if (calls.push("ask") === 3) await job.retryAfter(50);
+          }),
+          job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).then(
+            () => "charged",
+            () =>
+              job.step("refund", async () => {
+                calls.push("refund");
+                refunding.resolve();
+                await paused.promise;
+                return "refunded";
+              }),
+          ),
+        ]).then(([, outcome]) => outcome);
+      await using _ = queue.work((job) =>
+        isNested ? job.step("order", () => branches(job)) : branches(job)
+      );
+      const outcome = await (await queue.add(0)).result();
+      assertEquals([outcome, calls], ["refunded", ["charge", "refund", "ask", "ask"]]);
+    }
+  }),
+
+  "a pause in a step that follows a failure leaves it final": onQueue(async (queue) => {
+    for (const isAtOnce of [true, false]) {
+      const calls: string[] = [];
+      await using _ = queue.work(async (job) => {
+        try {
+          await job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+        } catch {
+          await job.step("refund", async () => {
+            if (!isAtOnce) await sleep(5);
+            if (calls.push("refund") === 2) await job.retryAfter(50);
+          });
+        }
+      });
+      await (await queue.add(0)).result();
+      assertEquals(calls, ["charge", "refund", "refund"]);
+    }
+  }),
+
+  "a failure is either taken back or compensated, never both": onQueue(async (queue) => {
+    for (const [isNested, isInStep] of [[0, 0], [0, 1], [1, 0], [1, 1]]) {
+      const calls: string[] = [];
+      let asks = 0;
+      await using _ = queue.work((job) => {
+        const declined = Promise.withResolvers<void>();
+        const ask = async () => {
+          if (++asks > 1) return;
+          await declined.promise;
+          if (!isInStep) await sleep(10);
+          await job.retryAfter(50);
+        };
+        const order = () =>
+          Promise.all([
+            job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE)
+              .catch(async () => {
+                declined.resolve();
+                await sleep(50);
+                await job.step("refund", () => void calls.push("refund"));
+              }),
+            isInStep ? job.step("ask", ask) : ask(),
+            job.step("audit", () => sleep(1000)),
+          ]);
+        return isNested ? job.step("order", order) : order();
+      });
+      await (await queue.add(0)).result(SOON);
+      // The handler's own pause ends it before the refund, but a step's function continues.
+      assertEquals(calls, ["charge", isNested || isInStep ? "refund" : "charge"]);
+    }
+  }),
+
+  "a replay that a pause awaits does not act on a failure taken back": onQueue(async (queue) => {
+    const calls: string[] = [];
+    let asks = 0;
+    await using _ = queue.work((job) =>
+      Promise.all([
+        job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(async () => {
+          await job.idempotencyKey("refund");
+          await job.step("refund", () => void calls.push("refund"));
+        }),
+        job.step("audit", () => {}),
+        job.step("ask", () => ++asks > 3 || job.retryAfter(50)),
+      ])
+    );
+    await (await queue.add(0)).result(SOON);
+    assertEquals(calls.length, 2, calls.join());
+  }),
+
+  "each parallel step's pause takes back its own failure": onQueue(async (queue) => {
+    const runs = { a: 0, b: 0 };
+    await using _ = queue.work((job) =>
+      Promise.all(
+        (["a", "b"] as const).map((name) =>
+          job.step(name, () =>
+            job.step(`${name} charge`, () =>
+              sleep(5).then(() =>
+                ++runs[name] > 1 || decline()
+              ), ONCE)
+              .catch(() =>
+                sleep(50).then(() => job.retryAfter(50))
+              ))
+        ),
+      )
+    );
+    assertEquals(await (await queue.add(0)).result(SOON), [true, true]);
+  }),
+
+  "a pause leaves a failure final whose response is yet to be replayed": onQueue(async (queue) => {
+    const calls: string[] = [];
+    await using _ = queue.work((job) => {
+      const [declined, refunded] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const pay = job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(
+        async () => {
+          declined.resolve();
+          await sleep(50);
+          await job.step("refund", () => void calls.push("refund"));
+          refunded.resolve();
+        },
+      );
+      const ask = job.step("ask", async () => {
+        await (calls.length < 2 ? refunded : declined).promise;
+        if (calls.push("ask") < 5) await job.retryAfter(50);
+      });
+      return Promise.all([ask, pay]);
+    });
+    await (await queue.add(0)).result(SOON);
+    assertEquals(calls, ["charge", "refund", "ask", "ask", "ask"]);
+  }),
+
+  "a pause takes back only the latest of a step's failures": onQueue(async (queue) => {
+    const calls: string[] = [];
+    const once = (name: string) => calls.includes(name) || (calls.push(name), decline());
+    await using _ = queue.work((job) =>
+      job.step("order", () =>
+        Promise.all([
+          job.step("charge", () => once("charge"), ONCE)
+            .catch(() => sleep(200).then(() => job.step("refund", () => "refunded"))),
+          job.step("mail", () => sleep(20).then(() => once("mail")), ONCE)
+            .catch(() => job.retryAfter(50)),
+        ]))
+    );
+    assertEquals(await (await queue.add(0)).result(), ["refunded", true]);
+  }),
+
+  "a paused step does not time out while another one runs": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
+    const limited = { ...ONCE, timeoutMs: 2000 };
+    await using _ = queue.work((job) => {
+      let isFirstRun = false;
+      const slow = () => job.step("slow", () => (isFirstRun = true, sleep(2500)));
+      const ask = () => job.step("ask", () => isFirstRun && job.retryAfter(50), limited);
+      return job.data === "beside"
+        ? Promise.all([slow(), job.step("outer", ask, limited)])
+        : job.step("outer", () => Promise.all([slow(), ask()]), limited);
+    });
+    await (await queue.add("beside")).result();
+    const inside = await queue.add("inside");
+    await assertRejects(() => inside.result(), JobError, "timed out");
+  }),
+
+  "one pause takes back the failures of a whole fan-out in a step": onQueue(async (queue) => {
+    const failed = new Set<string>();
+    const once = (name: string) => failed.has(name) || (failed.add(name), decline());
+    let runs = 0;
+    await using _ = queue.work((job) =>
+      job.step("order", () => {
+        runs++;
+        const mail = (name: string) =>
+          job.step(name, () => once(name), ONCE).catch(() => job.retryAfter(50));
+        return Promise.all([...[..."abcd"].map(mail), job.step("audit", () => sleep(1000))]);
+      })
+    );
+    await (await queue.add(0)).result();
+    assertEquals(runs, 2);
+  }),
+
+  "a step that continues past a pause inside it runs its further steps": onQueue(async (queue) => {
+    await using _ = queue.work((job) =>
+      job.step("order", async () => {
+        const mail = job.step("mail", decline, ONCE).catch(() => job.retryAfter(50));
+        await Promise.race([mail, job.step("mirror", () => sleep(200))]);
+        return await job.step("ship", () => "shipped");
+      })
+    );
+    assertEquals(await (await queue.add(0)).result(SOON), "shipped");
+  }),
+
+  "a step that continues past a pause inside it can still time out": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
+    await using _ = queue.work((job) =>
+      job.step("order", async () => {
+        await job.step("ask", () => void job.retryAfter(50));
+        await new Promise(() => {});
+      }, { ...ONCE, timeoutMs: 1000 })
+    );
+    const job = await queue.add(0);
+    await assertRejects(() => job.result(SOON), JobError, "timed out");
+  }),
+
+  "a step that compensates a call of its caller leaves it final": onQueue(async (queue) => {
+    for (const isNested of [false, true]) {
+      const calls: string[] = [];
+      await using _ = queue.work((job) => {
+        const refund = () =>
+          job.step("refund", () => calls.push("refund") > 2 || job.retryAfter(50));
+        const order = () => {
+          const charge = job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE);
+          return job.step("settle", () => charge.catch(refund));
+        };
+        return isNested ? job.step("order", order) : order();
+      });
+      await (await queue.add(0)).result(SOON);
+      assertEquals(calls, ["charge", "refund", "refund"]);
+    }
+  }),
+
+  "a compensation beside a pause inside a step does not start": onQueue(async (queue) => {
+    for (const isPauseFirst of [false, true]) {
+      const calls: string[] = [];
+      let catches = 0;
+      const respond = (job: HandlerJob) => {
+        const pause = () => ++catches === 1 && job.retryAfter(50);
+        const refund = () => job.step("refund", () => void calls.push("refund"));
+        return Promise.all(isPauseFirst ? [pause(), refund()] : [refund(), pause()]);
+      };
+      await using _ = queue.work((job) =>
+        job.step(
+          "order",
+          () =>
+            job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE)
+              .catch(() => respond(job)),
+        )
+      );
+      await (await queue.add(0)).result(SOON);
+      assertEquals(calls, ["charge", "charge"]);
+    }
+  }),
+
+  "a step's pause takes back a failure beside a chain that awaits I/O": onQueue(async (queue) => {
+    let charges = 0;
+    await using _ = queue.work((job) =>
+      job.step("order", () =>
+        Promise.all([
+          job.step("charge", () => ++charges > 1 || decline(), ONCE).catch(() =>
+            job.retryAfter(20)
+          ),
+          job.step("first", () => sleep(5)).then(() => sleep(20)).then(() => chain(job, 1)),
+          job.step("audit", () => sleep(1000)),
+        ]))
+    );
+    await (await queue.add(0)).result(SOON);
+    assertEquals(charges, 2);
+  }),
+
+  "a pause takes back the failures of a limited fan-out": onQueue(async (queue) => {
+    const failed = new Set<string>();
+    const once = (name: string) => failed.has(name) || (failed.add(name), decline());
+    const handlers = plainAndNested((job) => {
+      const [waiting, mails]: [string[], Promise<unknown>[]] = [[..."abcdef"], []];
+      const pause = () =>
+        job.data ? job.log("busy").then(() => job.retryAfter(20)) : job.retryAfter(20);
+      const next = () => {
+        const name = waiting.shift();
+        if (name) mails.push(job.step(name, () => once(name), ONCE).finally(next).catch(pause));
+      };
+      next(), next();
+      return (async () => {
+        for (const mail of mails) await mail;
+        return mails.length;
+      })();
+    });
+    for (const handler of handlers) {
+      await using _ = queue.work(handler);
+      for (const logs of [false, true]) {
+        failed.clear();
+        assertEquals(await (await queue.add(logs)).result(SOON), 6);
+      }
+    }
+  }),
+
+  "a step's timeout does not pass while its job is parked": onQueue(async (queue) => {
+    let runs = 0;
+    await using _ = queue.work((job) =>
+      job.step("order", () => (runs++, job.sleep("nap", 3000)), { ...ONCE, timeoutMs: 1000 })
+    );
+    await (await queue.add(0)).result(SOON);
+    assertEquals(runs, 2);
+  }),
+});
