@@ -14,7 +14,7 @@ type Run = () => Promise<unknown>;
 
 const ONCE = { attempts: 1 };
 const SOON = { timeoutMs: 20_000 };
-const STANDS = /"charge" does not run again/;
+const STANDS = /does not run the failed step "(charge|pay)" again/;
 const decline = () => Promise.reject(new Error("declined"));
 
 const reaches = (job: JobHandle, ...states: string[]) =>
@@ -79,6 +79,7 @@ testsOnOneBroker("job pauses", { durable: true }, {
   }),
 
   "pauses that follow a compensation leave its failure final": onQueue(async (queue) => {
+    using _warnings = captureWarnings(STANDS);
     for (const [name, detour] of Object.entries(DETOURS)) {
       let [calls, polls]: [string[], number] = [[], 0];
       const handlers = plainAndNested(async (job) => {
@@ -116,10 +117,11 @@ testsOnOneBroker("job pauses", { durable: true }, {
       const outcome = await (await queue.add(0)).result(SOON);
       assertEquals([outcome, calls], ["refunded", ["charge", "refund"]]);
     }
-    assertEquals(warnings.texts.filter((text) => text.includes('"refund"')).length, 2);
+    assertEquals(warnings.texts.length, 2);
   }),
 
   "a failure that stays final does so in each attempt of its step": onQueue(async (queue) => {
+    using _warnings = captureWarnings(STANDS);
     const calls: string[] = [];
     let polls = 0;
     await using _ = queue.work((job) =>
@@ -161,6 +163,55 @@ testsOnOneBroker("job pauses", { durable: true }, {
     assertEquals(runs, 1);
     await job.retry();
     assertEquals(await job.result(SOON), true);
+  }),
+
+  "a pause that leaves a failure final warns, and can name its step": onQueue(async (queue) => {
+    using warnings = captureWarnings(STANDS);
+    for (const [name, detour] of Object.entries(DETOURS)) {
+      let [charges, warned] = [0, 0];
+      const handlers = plainAndNested((job) => {
+        const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
+        return detour(job, charge, async () => {
+          await job.step("alert", () => {});
+          const isWarned = warnings.texts.length > warned;
+          await job.retryAfter(20, isWarned ? { steps: ["charge", "pay", "alert"] } : {});
+        });
+      });
+      for (const handler of handlers) {
+        [charges, warned] = [0, warnings.texts.length];
+        await using _ = queue.work(handler);
+        await (await queue.add(name)).result(SOON);
+        assertEquals([charges, warnings.texts.length], [2, warned + 1], name);
+      }
+    }
+  }),
+
+  "a pause runs no step again that it does not name": onQueue(async (queue) => {
+    using warnings = captureWarnings(/./);
+    const calls: string[] = [];
+    let pauses = 0;
+    await using _ = queue.work(async (job) => {
+      const fail = (name: string) => job.step(name, () => (calls.push(name), decline()), ONCE);
+      await Promise.allSettled([fail("mail"), fail("charge")]);
+      await job.step("ask", () => ++pauses > 1 || job.retryAfter(20, { steps: ["mail"] }));
+      if (++pauses < 6) await job.retryAfter(20, { steps: [] });
+      await assertRejects(() => job.retryAfter(20, { steps: "mail" as never }), Error, "an array");
+    });
+    await (await queue.add(0)).result(SOON);
+    assertEquals([calls, warnings.texts], [["mail", "charge", "mail"], []]);
+  }),
+
+  "a compensation starts before another failure ends the handler": onQueue(async (queue) => {
+    using _warnings = captureWarnings(DEAD);
+    let refunds = 0;
+    await using _ = queue.work((job) =>
+      Promise.all([
+        job.step("charge", decline, ONCE).catch(() => job.step("refund", () => refunds++)),
+        job.step("mail", decline, ONCE),
+      ])
+    );
+    await reaches(await queue.add(0), "dead");
+    assertEquals(refunds, 1);
   }),
 
   "a step's pauses do not repeat a failed step beside it": onQueue(async (queue) => {

@@ -63,6 +63,7 @@ export class CallOrder {
   readonly #onIdle: (waits: readonly Wait[]) => number;
   /** Whether the handler may still be responding to the last call that settled. */
   #isInTurn = false;
+  #turn = 0;
   #isHandlerOver = false;
   #isPaused = false;
   /** The requests of `aside` from the last turn, such as `job.log`. They settle before calls. */
@@ -100,9 +101,9 @@ export class CallOrder {
     return this.#calls.values().some(({ state }) => "rank" in state);
   }
 
-  /** Whether the turn in which the last call settled is still running. */
-  get isInTurn(): boolean {
-    return this.#isInTurn;
+  /** The number of the running turn, which continues after its `aside` requests. */
+  get turn(): number | undefined {
+    return this.#isInTurn ? this.#turn : undefined;
   }
 
   open(outer: Call | undefined, name = "", hasEffect = false): Call {
@@ -208,7 +209,8 @@ export class CallOrder {
     this.#advance();
   }
 
-  #beginTurn(): void {
+  #beginTurn(isNew = true): void {
+    if (isNew) this.#turn++;
     this.#isInTurn = true;
     this.#turns.next(() => {
       this.#isInTurn = false;
@@ -219,7 +221,7 @@ export class CallOrder {
   #advance(): void {
     if (this.#isInTurn || this.#isPaused || this.#asides?.pending) return;
     if (this.#asides !== undefined) {
-      this.#beginTurn();
+      this.#beginTurn(false);
       for (const resume of this.#asides.resumes) resume();
       this.#asides = undefined;
       return;

@@ -17,6 +17,7 @@ const HEAD_START_MS = 1000;
 export interface PauseOptions {
   readonly wholeKey?: boolean | undefined;
   readonly wholeQueue?: boolean | undefined;
+  readonly steps?: readonly string[] | undefined;
 }
 
 /** What `info` reports of a `retryAfter` that `step` has called, or that follows a failure. */

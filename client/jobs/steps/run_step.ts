@@ -47,23 +47,21 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
   const { store, order, failures, failuresMet, worker: { link, errors } } = run;
   refuse(typeof step.run === "function" ? null : "a step needs a function", OPERATION);
   const options = withDefaults(run, step.options);
-  return await run.call<Value>(name, "step", async (call, caller, followsFailure) => {
+  return await run.call<Value>(name, "step", async (call, caller) => {
     step.job.written?.order.called(name);
     const isPaused = run.pause.isInForce && caller() === "open";
     for (let before: Entry | undefined;;) {
       const met = failuresMet.get(name) ?? 0;
       let stored = store.current(name, "failed")[met] ?? store.first(name, "step");
       // Replay without a failure that a pause has taken back, to see whether a call depends on it.
-      const takenBack = stored === undefined ? failures.inDoubt(call) : undefined;
+      const takenBack = stored === undefined ? run.reruns.inDoubt(call) : undefined;
       if (takenBack !== undefined) {
         await order.finish(call, takenBack.position, null);
-        if (failures.stands(takenBack)) stored = takenBack.entries[met];
+        if (run.reruns.stands(takenBack)) stored = takenBack.entries[met];
       }
       if (stored === undefined && before !== undefined) {
         while (store.nowMs < before.until!) await order.wait(call, { untilMs: before.until! });
       }
-      // A `retryAfter` may still respond to the failure that has led to this call.
-      if (stored === undefined && followsFailure) await order.afterReplay(call);
       if (stored === undefined && isPaused) await run.pause.wait(call);
       const { entry, thrown }: Outcome = stored === undefined
         ? await attempt(run, call, step, options, (before?.attempt ?? 0) + 1, caller)

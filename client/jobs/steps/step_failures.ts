@@ -1,6 +1,5 @@
 // The failures that a run's calls have thrown to the handler (spec/jobs.md §8). Rule: such a
-// failure is final. Only a `retryAfter` that responds to it, or a retry of the dead job, makes its
-// call run again, and a `retryAfter` only if no stored call depends on the failure.
+// failure is final. Only a `retryAfter`, or a retry of the dead job, makes its call run again.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { type Call, isInside } from "./call_order.ts";
@@ -21,18 +20,12 @@ export interface Failure {
   readonly replayed?: ErrorWatch | undefined;
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
-  /** The calls that its caller made on receiving the error, before another of its calls settled. */
-  ledTo?: Call[];
-  /** Whether a pause has responded to it at once, so that the calls of `ledTo` must not start. */
+  /** The turn in which its caller got the error. */
+  turn?: number | undefined;
+  /** Whether its caller made a call on receiving the error, before another of its calls settled. */
+  hasLedToCall?: true;
+  /** Whether a pause has responded to it in its turn, so that the calls it leads to do not start. */
   hasPaused?: true;
-}
-
-/** The final failures of a step that a `retryAfter` has taken back, before the step runs again. */
-export interface TakenBack {
-  readonly call: Call;
-  readonly entries: readonly Entry[];
-  /** The position of the `retried` entry. */
-  readonly position: number;
 }
 
 export class StepFailures {
@@ -47,10 +40,6 @@ export class StepFailures {
    * key for the handler is `this`.
    */
   readonly #latest = new WeakMap<object, Failure | undefined>();
-  /** The failures that pauses take back. */
-  readonly #takenBack = new Set<Failure>();
-  /** For a step whose failure was taken back and yet stays final, the call that depends on it. */
-  readonly #dependents = new Map<string, string>();
 
   constructor(store: StepStore) {
     this.#store = store;
@@ -88,7 +77,7 @@ export class StepFailures {
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
     const latest = this.#latest.get(call.outer ?? this);
-    if (latest !== undefined) (latest.ledTo ??= []).push(call);
+    if (latest !== undefined) latest.hasLedToCall = true;
     return latest;
   }
 
@@ -98,9 +87,9 @@ export class StepFailures {
   }
 
   /** Notes that a call has settled, with `failure` if it threw. */
-  settled({ outer }: Call, failure: Failure | undefined): void {
+  settled({ outer }: Call, failure: Failure | undefined, turn: number | undefined): void {
     this.#latest.set(outer ?? this, failure);
-    if (failure !== undefined) failure.callsBefore = this.#calls;
+    if (failure !== undefined) Object.assign(failure, { callsBefore: this.#calls, turn });
   }
 
   /** Whether `error` is, or was caused by, the failure of a call. */
@@ -116,7 +105,7 @@ export class StepFailures {
     const partial = [...this.#all].filter(({ replayed, callsBefore, call }) =>
       replayed?.lookedAt && callsBefore !== undefined && call.outer === outer
     ).sort((one, other) => one.entry.position - other.entry.position);
-    const missed = partial[0] && this.#missedAfter(partial[0].entry)
+    const missed = partial[0] && this.missedAfter(partial[0].entry)
       .find((each) => each.in === (outer?.name ?? "") && !this.#followsRetried(each));
     return missed && partial.findLast(({ entry }) => entry.position < missed.position);
   }
@@ -129,65 +118,25 @@ export class StepFailures {
     return this.#causing(error).find((each) => each === this.misleading(each.call.outer));
   }
 
-  /**
-   * The failure that a `retryAfter` of the handler, or of `step`, responds to. A call that it has
-   * led to, and that has not started, may be the next one of a limited fan-out.
-   */
-  causeOfRetry(step: Call | undefined): Failure | undefined {
-    const latest = this.#latest.get(step ?? this);
-    const hasStarted = ({ state }: Call) => state.is !== "loading" && state.is !== "held";
-    return latest?.ledTo?.some(hasStarted) ? undefined : latest;
+  /** The latest failure that the handler, or the function of `step`, has got from its own calls. */
+  latestOf(step: Call | undefined): Failure | undefined {
+    return this.#latest.get(step ?? this);
   }
 
-  /** The failures of the handler's calls, or of those in `step`, that have led to no call. */
-  unanswered(step: Call | undefined): Failure[] {
-    return [...this.#all].filter(({ call, callsBefore, ledTo }) =>
-      call.outer === step && callsBefore !== undefined && ledTo === undefined
-    );
+  /** The failures that the handler or a step's function has got so far. */
+  get received(): Failure[] {
+    return [...this.#all].filter(({ callsBefore }) => callsBefore !== undefined);
   }
 
-  /**
-   * Marks `failure` for `forget`, and returns what it has marked. That includes a failure that the
-   * step has passed on from a call inside it, which it would only meet again.
-   */
-  takeBack(failure: Failure): Failure[] {
-    const inner = this.#causing(failure.error).filter(({ call }) => isInside(call, failure.call));
-    for (const each of [failure, ...inner]) this.#takenBack.add(each);
-    return [failure, ...inner];
+  /** The failures of calls inside the step of `failure` that the step has passed on. */
+  passedOnBy(failure: Failure): Failure[] {
+    return this.#causing(failure.error).filter(({ call }) => isInside(call, failure.call));
   }
 
-  /** Notes that the calls of these failures run again. @throws {FelixError} */
-  forget(failures: Iterable<Failure> = this.#takenBack): void {
-    for (const { entry } of failures) this.#store.forget(entry);
-  }
-
-  /** What a pause has taken back of the step `call`, if a stored call may still depend on that. */
-  inDoubt(call: Call): TakenBack | undefined {
-    const all = this.#store.entriesOf(call.name);
-    const at = all.findLastIndex(({ kind }) => kind !== "uncaught");
-    const last = all[at];
-    if (last?.kind !== "retried") return undefined;
-    const before = all.slice(0, at);
-    const cleared = before.slice(before.findLastIndex(({ kind }) => kind === "retried") + 1);
-    // The retry of a dead job runs the step again, whatever has followed its failure.
-    if (cleared.some(({ kind }) => kind === "uncaught")) return undefined;
-    const entries = cleared.filter(({ kind, until }) => kind === "failed" && until === undefined);
-    const takenBack = { call, entries, position: last.position };
-    return entries.length > 0 && this.#dependentOf(takenBack) !== undefined ? takenBack : undefined;
-  }
-
-  /** Whether the failure stays final. Call it once the entries before `position` were replayed. */
-  stands(takenBack: TakenBack): boolean {
-    const dependent = this.#dependentOf(takenBack);
-    if (dependent !== undefined) this.#dependents.set(takenBack.call.name, dependent);
-    return dependent !== undefined;
-  }
-
-  /** Says why a pause cannot make the call of `failure` run again; `undefined` if it can. */
-  refusalOf({ entry: { name } }: Failure): string | undefined {
-    const dependent = this.#dependents.get(name);
-    return dependent && `"${name}" does not run again after retryAfter, because "${dependent}" ` +
-        "may have compensated its failure: to run it, throw its error and retry the dead job";
+  /** The entries after `entry` of calls that this run has not made. */
+  missedAfter({ position }: Entry): Entry[] {
+    return [...this.#store.names].filter((name) => !this.#called.has(name))
+      .flatMap((name) => this.#store.entriesOf(name).filter((each) => each.position > position));
   }
 
   /** The calls that a retry of the job, which is dead because of `error`, must run again. */
@@ -198,29 +147,9 @@ export class StepFailures {
       .map(({ entry }) => entry.name);
   }
 
-  /**
-   * A call that the same function made between the failure and the pause, and that this run has not
-   * made without the failure. A step that has not ended has only the entries of the calls in it.
-   */
-  #dependentOf({ call, entries, position }: TakenBack): string | undefined {
-    const isUnmade = (step: string) =>
-      !this.#called.has(step) && this.#store.entriesOf(step).length === 0;
-    return this.#dependents.get(call.name) ??
-      this.#missedAfter(entries.at(-1)!).find((each) =>
-        each.position < position &&
-        (each.in === (call.outer?.name ?? "") || (each.in && isUnmade(each.in)))
-      )?.name;
-  }
-
   /** Whether the handler has made any call since it got the error. */
   #isPassed({ callsBefore = Infinity }: Failure): boolean {
     return this.#calls > callsBefore;
-  }
-
-  /** The entries after `entry` of calls that this run has not made. */
-  #missedAfter({ position }: Entry): Entry[] {
-    return [...this.#store.names].filter((name) => !this.#called.has(name))
-      .flatMap((name) => this.#store.entriesOf(name).filter((each) => each.position > position));
   }
 
   /** Whether an entry may depend on an outcome that a retry or a rerun has cleared since. */
