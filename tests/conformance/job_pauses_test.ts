@@ -525,7 +525,8 @@ testsOnOneBroker("job pauses", { durable: true }, {
     }
   }),
 
-  "a compensation beside a pause inside a step does not start": onQueue(async (queue) => {
+  "of a pause and a compensation inside a step, the first counts": onQueue(async (queue) => {
+    using _warnings = captureWarnings(STANDS);
     for (const isPauseFirst of [false, true]) {
       const calls: string[] = [];
       let catches = 0;
@@ -543,7 +544,7 @@ testsOnOneBroker("job pauses", { durable: true }, {
         )
       );
       await (await queue.add(0)).result(SOON);
-      assertEquals(calls, ["charge", "charge"]);
+      assertEquals(calls, ["charge", isPauseFirst ? "charge" : "refund"]);
     }
   }),
 
@@ -566,27 +567,78 @@ testsOnOneBroker("job pauses", { durable: true }, {
   "a pause takes back the failures of a limited fan-out": onQueue(async (queue) => {
     const failed = new Set<string>();
     const once = (name: string) => failed.has(name) || (failed.add(name), decline());
-    const handlers = plainAndNested((job) => {
+    const handlers = plainAndNested(async (job) => {
       const [waiting, mails]: [string[], Promise<unknown>[]] = [[..."abcdef"], []];
-      const pause = () =>
-        job.data ? job.log("busy").then(() => job.retryAfter(20)) : job.retryAfter(20);
       const next = () => {
         const name = waiting.shift();
-        if (name) mails.push(job.step(name, () => once(name), ONCE).finally(next).catch(pause));
+        if (name === undefined) return;
+        const mail = job.step(name, () => once(name), ONCE);
+        mails.push(mail.catch(() => job.retryAfter(20)));
+        mail.then(next, next);
       };
       next(), next();
-      return (async () => {
-        for (const mail of mails) await mail;
-        return mails.length;
-      })();
+      for (const mail of mails) await mail;
+      return mails.length;
     });
     for (const handler of handlers) {
+      failed.clear();
       await using _ = queue.work(handler);
-      for (const logs of [false, true]) {
-        failed.clear();
-        assertEquals(await (await queue.add(logs)).result(SOON), 6);
-      }
+      assertEquals(await (await queue.add(0)).result(SOON), 6);
     }
+  }),
+
+  "a pause leaves a failure final whose compensation is running": onQueue(async (queue) => {
+    using _warnings = captureWarnings(STANDS);
+    let [calls, catches]: [string[], number] = [[], 0];
+    const handlers = plainAndNested((job) =>
+      job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE).catch(async () => {
+        const refund = job.step("refund", () => sleep(50).then(() => calls.push("refund")));
+        await job.progress(1);
+        if (++catches < 3) await job.retryAfter(20);
+        await refund;
+      })
+    );
+    for (const handler of handlers) {
+      [calls, catches] = [[], 0];
+      await using _ = queue.work(handler);
+      await (await queue.add(0)).result(SOON);
+      assertEquals(calls, ["charge", "refund"]);
+    }
+  }),
+
+  "a pause takes back the failures inside the steps of a fan-out": onQueue(async (queue) => {
+    const failed = new Set<string>();
+    const once = (name: string) => failed.has(name) || (failed.add(name), decline());
+    await using _ = queue.work((job) =>
+      Promise.all([..."abc"].map((name) => {
+        const mail = () => job.step(`mail ${name}`, () => once(name), ONCE).catch(decline);
+        const options = job.data ? { steps: [name] } : {};
+        return job.step(name, mail, ONCE).catch(() => job.retryAfter(20, options));
+      }))
+    );
+    for (const isNamed of [false, true]) {
+      failed.clear();
+      assertEquals(await (await queue.add(isNamed)).result(SOON), [true, true, true]);
+    }
+  }),
+
+  "a named step does not repeat a compensated step inside it": onQueue(async (queue) => {
+    using warnings = captureWarnings(/failed step "charge"/);
+    const calls: string[] = [];
+    let pauses = 0;
+    await using _ = queue.work((job) => {
+      const pay = () =>
+        job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE)
+          .catch((error) =>
+            job.step("refund", () => calls.push("refund")).then(() => {
+              throw error;
+            })
+          );
+      const pause = () => ++pauses > 3 || job.retryAfter(20, { steps: ["pay"] });
+      return job.step("pay", pay, ONCE).catch(pause);
+    });
+    await (await queue.add(0)).result(SOON);
+    assertEquals([calls, warnings.texts.length], [["charge", "refund"], 1]);
   }),
 
   "a step's timeout does not pass while its job is parked": onQueue(async (queue) => {

@@ -63,7 +63,6 @@ export class CallOrder {
   readonly #onIdle: (waits: readonly Wait[]) => number;
   /** Whether the handler may still be responding to the last call that settled. */
   #isInTurn = false;
-  #turn = 0;
   #isHandlerOver = false;
   #isPaused = false;
   /** The requests of `aside` from the last turn, such as `job.log`. They settle before calls. */
@@ -101,9 +100,9 @@ export class CallOrder {
     return this.#calls.values().some(({ state }) => "rank" in state);
   }
 
-  /** The number of the running turn, which continues after its `aside` requests. */
-  get turn(): number | undefined {
-    return this.#isInTurn ? this.#turn : undefined;
+  /** Whether the turn in which the last call settled is still running. */
+  get isInTurn(): boolean {
+    return this.#isInTurn;
   }
 
   open(outer: Call | undefined, name = "", hasEffect = false): Call {
@@ -209,8 +208,7 @@ export class CallOrder {
     this.#advance();
   }
 
-  #beginTurn(isNew = true): void {
-    if (isNew) this.#turn++;
+  #beginTurn(): void {
     this.#isInTurn = true;
     this.#turns.next(() => {
       this.#isInTurn = false;
@@ -221,7 +219,7 @@ export class CallOrder {
   #advance(): void {
     if (this.#isInTurn || this.#isPaused || this.#asides?.pending) return;
     if (this.#asides !== undefined) {
-      this.#beginTurn(false);
+      this.#beginTurn();
       for (const resume of this.#asides.resumes) resume();
       this.#asides = undefined;
       return;

@@ -2,7 +2,7 @@
 // failure is final. Only a `retryAfter`, or a retry of the dead job, makes its call run again.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { type Call, isInside } from "./call_order.ts";
+import type { Call } from "./call_order.ts";
 import { ErrorWatch, unwatched } from "./error_watch.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 import { isError } from "../../internal/realm.ts";
@@ -20,11 +20,9 @@ export interface Failure {
   readonly replayed?: ErrorWatch | undefined;
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
-  /** The turn in which its caller got the error. */
-  turn?: number | undefined;
   /** Whether its caller made a call on receiving the error, before another of its calls settled. */
   hasLedToCall?: true;
-  /** Whether a pause has responded to it in its turn, so that the calls it leads to do not start. */
+  /** Whether a pause has responded to it in its turn, so that no call that follows it starts. */
   hasPaused?: true;
 }
 
@@ -87,9 +85,9 @@ export class StepFailures {
   }
 
   /** Notes that a call has settled, with `failure` if it threw. */
-  settled({ outer }: Call, failure: Failure | undefined, turn: number | undefined): void {
+  settled({ outer }: Call, failure: Failure | undefined): void {
     this.#latest.set(outer ?? this, failure);
-    if (failure !== undefined) Object.assign(failure, { callsBefore: this.#calls, turn });
+    if (failure !== undefined) failure.callsBefore = this.#calls;
   }
 
   /** Whether `error` is, or was caused by, the failure of a call. */
@@ -118,19 +116,15 @@ export class StepFailures {
     return this.#causing(error).find((each) => each === this.misleading(each.call.outer));
   }
 
-  /** The latest failure that the handler, or the function of `step`, has got from its own calls. */
-  latestOf(step: Call | undefined): Failure | undefined {
-    return this.#latest.get(step ?? this);
+  /** The latest failure of the handler's calls, or of those in `step`, if it has led to no call. */
+  latestIn(step: Call | undefined): Failure | undefined {
+    const latest = this.#latest.get(step ?? this);
+    return latest?.hasLedToCall ? undefined : latest;
   }
 
-  /** The failures that the handler or a step's function has got so far. */
-  get received(): Failure[] {
-    return [...this.#all].filter(({ callsBefore }) => callsBefore !== undefined);
-  }
-
-  /** The failures of calls inside the step of `failure` that the step has passed on. */
-  passedOnBy(failure: Failure): Failure[] {
-    return this.#causing(failure.error).filter(({ call }) => isInside(call, failure.call));
+  /** The failures that the handler, or the function of `step`, has got from its own calls. */
+  receivedIn(step: Call | undefined): Failure[] {
+    return [...this.#all].filter((each) => each.call.outer === step && "callsBefore" in each);
   }
 
   /** The entries after `entry` of calls that this run has not made. */

@@ -18,8 +18,8 @@ export interface TakenBack {
 export class StepReruns {
   readonly #store: StepStore;
   readonly #failures: StepFailures;
-  /** The failures that the next run takes back, unless a stored call depends on them. */
-  readonly #doubtful = new Set<Failure>();
+  /** The calls that run again, unless a stored call depends on their failures. */
+  readonly #doubtful = new Set<string>();
   /** The steps that run again, whatever depends on their failures. */
   readonly #named = new Set<string>();
   /** The steps whose failures were taken back, and yet stay final. */
@@ -30,71 +30,55 @@ export class StepReruns {
     this.#failures = failures;
   }
 
-  /**
-   * The failure that a pause of the handler, or of `step`, responds to. In the failure's own turn,
-   * a call that it has led to may be the next one of a limited fan-out.
-   */
-  causeOf(step: Call | undefined, turn: number | undefined): Failure | undefined {
-    const latest = this.#failures.latestOf(step);
-    return latest?.hasLedToCall && latest.turn !== turn ? undefined : latest;
-  }
-
-  /** Takes back the failure that a pause responds to. */
-  respond(cause: Failure, turn: number | undefined): void {
-    // A step that has passed on the failure of a call inside it would only meet that again.
-    const taken = [cause, ...this.#failures.passedOnBy(cause)];
-    for (const each of taken) this.#doubtful.add(each);
-    if (cause.turn !== turn) return;
-    // The calls that follow a pause in the failure's turn belong to other branches.
+  /** Takes back the failure that a pause responds to; `isAtOnce` if it does so in a turn. */
+  respond(cause: Failure, isAtOnce: boolean): void {
+    const names = this.#take(cause.entry.name);
+    if (!isAtOnce) return;
+    // The calls that a step's function makes from now on belong to its other branches.
     cause.hasPaused = true;
-    const { call, entry, hasLedToCall } = cause;
-    if (hasLedToCall && !this.#hasDependent({ call, entries: [entry], position: Infinity })) {
-      this.#named.add(entry.name);
-    }
-    this.#note(taken);
+    this.#note(names);
   }
 
   /** Takes back the failures of the handler's calls, or of those in `step`, that led to no call. */
   takeUnanswered(step: Call | undefined): void {
-    for (const failure of this.#failures.received) {
-      if (failure.call.outer !== step || failure.hasLedToCall) continue;
-      for (const each of [failure, ...this.#failures.passedOnBy(failure)]) this.#doubtful.add(each);
+    for (const { entry, hasLedToCall } of this.#failures.receivedIn(step)) {
+      if (!hasLedToCall && !this.#doubtful.has(entry.name)) this.#take(entry.name);
     }
   }
 
   /** Takes back the failures of the steps that a pause names. */
   takeNamed(names: readonly string[]): void {
     for (const name of names) this.#named.add(name);
-    for (const failure of this.#failures.received) {
-      if (!names.includes(failure.entry.name)) continue;
-      for (const { entry } of this.#failures.passedOnBy(failure)) this.#named.add(entry.name);
-    }
   }
 
-  /** A warning if the handler, or the function of `step`, has got a failure that no pause clears. */
+  /** A warning if the handler, or the function of `step`, has got only failures that stay final. */
   warningFor(step: Call | undefined): string | undefined {
-    const failures = this.#failures;
-    const isCleared = (failure: Failure) =>
-      this.#named.has(failure.entry.name) ||
-      (this.#doubtful.has(failure) && !this.#standing.has(failure.entry.name) &&
-        !failures.passedOnBy(failure).some(({ entry }) => this.#standing.has(entry.name)));
-    const own = failures.received.filter(({ call }) => call.outer === step);
-    if (own.length === 0 || own.some(isCleared)) return undefined;
-    return `retryAfter does not run the failed step "${own.at(-1)!.entry.name}" again, because a ` +
-      "later call may have compensated it: list the steps to run again, or none, as its `steps`";
+    const stands = (name: string) => this.#standing.has(name) && !this.#named.has(name);
+    let final: string | undefined;
+    for (const { entry: { name } } of this.#failures.receivedIn(step)) {
+      if (stands(name) || !(this.#doubtful.has(name) || this.#named.has(name))) final = name;
+      else {
+        const inner = this.#failedInside(name);
+        if (inner.length === 0 || !inner.every(stands)) return undefined;
+        final = inner.at(-1);
+      }
+    }
+    if (final === undefined) return undefined;
+    return `retryAfter does not run the failed step "${final}" again: if the job pauses ` +
+      "because of it and has not compensated it, name it in `steps`, and otherwise pass `steps: []`";
   }
 
   /** Notes what the run's pauses have taken back, after all calls that may depend on that. */
   end(): void {
+    for (const name of this.#named) this.#take(name);
     this.#note(this.#doubtful);
   }
 
   /** What a pause has taken back of the step `call`, if a stored call may still depend on that. */
   inDoubt(call: Call): TakenBack | undefined {
-    const takenBack = this.#takenBack(call.name);
-    return takenBack && this.#hasDependent({ ...takenBack, call })
-      ? { ...takenBack, call }
-      : undefined;
+    const cleared = this.#takenBack(call.name);
+    const takenBack = cleared && { ...cleared, call };
+    return takenBack && this.#hasDependent(takenBack) ? takenBack : undefined;
   }
 
   /** Whether the failure stays final. Call it once the entries before `position` have settled. */
@@ -104,18 +88,33 @@ export class StepReruns {
     return true;
   }
 
-  /** Notes the `retried` entries, unless it is too late to store anything. */
-  #note(failures: Iterable<Failure>): void {
+  /** Marks a step, and the failed calls inside it, which it would only meet again. */
+  #take(name: string): string[] {
+    const names = [name, ...this.#failedInside(name)];
+    for (const each of names) this.#doubtful.add(each);
+    return names;
+  }
+
+  /** The calls without a result that have failed inside `step`, if that has no result either. */
+  #failedInside(step: string): string[] {
+    const store = this.#store;
+    if (store.first(step, "step")) return [];
+    return [...store.names]
+      .filter((name) => store.first(name, "failed")?.within === step && !store.first(name, "step"))
+      .flatMap((name) => [name, ...this.#failedInside(name)]);
+  }
+
+  /** Notes `retried` entries for the calls whose failure is final, unless it is too late. */
+  #note(names: Iterable<string>): void {
     const store = this.#store;
     if (store.interruption !== undefined) return;
     try {
-      for (const { entry } of failures) store.forget(entry);
-      for (const name of this.#named) {
+      for (const name of names) {
         const last = store.current(name, "failed").at(-1);
         if (store.first(name, "step") || last?.until !== undefined) continue;
         if (last !== undefined) store.forget(last);
         // A second entry leaves no failure to check.
-        if (this.#takenBack(name) !== undefined) store.note({ kind: "retried", name });
+        if (this.#named.has(name) && this.#takenBack(name)) store.note({ kind: "retried", name });
       }
     } catch (error) {
       if (!(error instanceof FelixError)) throw error;
