@@ -78,6 +78,17 @@ testsOnOneBroker("job pauses", { durable: true }, {
     }
   }),
 
+  "a sleep between a failure and its pause is no compensation": onQueue(async (queue) => {
+    let charges = 0;
+    await using _ = queue.work((job) => {
+      const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
+      const respond = () => job.sleep("cool down", 100).then(() => job.retryAfter(20));
+      return DETOURS["after another step"]!(job, charge, respond);
+    });
+    await (await queue.add(0)).result(SOON);
+    assertEquals(charges, 2);
+  }),
+
   "pauses that follow a compensation leave its failure final": onQueue(async (queue) => {
     using _warnings = captureWarnings(STANDS);
     for (const [name, detour] of Object.entries(DETOURS)) {

@@ -7,6 +7,9 @@ import type { Call } from "./call_order.ts";
 import type { Failure, StepFailures } from "./step_failures.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 
+/** The kinds of entry that show a call with an effect, rather than a wait. */
+const EFFECTS: readonly Entry["kind"][] = ["step", "failed", "planned"];
+
 /** The final failures of a step that a pause has taken back, before the step runs again. */
 export interface TakenBack {
   readonly call: Call;
@@ -98,10 +101,14 @@ export class StepReruns {
   /** The calls without a result that have failed inside `step`, if that has no result either. */
   #failedInside(step: string): string[] {
     const store = this.#store;
-    if (store.first(step, "step")) return [];
-    return [...store.names]
-      .filter((name) => store.first(name, "failed")?.within === step && !store.first(name, "step"))
-      .flatMap((name) => [name, ...this.#failedInside(name)]);
+    const steps = new Set(store.first(step, "step") ? [] : [step]);
+    for (const outer of steps) {
+      for (const name of store.names) {
+        if (store.first(name, "failed")?.within !== outer) continue;
+        if (!store.first(name, "step")) steps.add(name);
+      }
+    }
+    return [...steps].slice(1);
   }
 
   /** Notes `retried` entries for the calls whose failure is final, unless it is too late. */
@@ -136,15 +143,15 @@ export class StepReruns {
   }
 
   /**
-   * Whether the same function made a call between the failure and the pause that this run has not
-   * made. A step that has not ended has only the entries of the calls inside it.
+   * Whether the same function made a call with an effect between the failure and the pause, which
+   * this run has not made. A step that has not ended has only the entries of the calls inside it.
    */
   #hasDependent({ call, entries, position }: TakenBack): boolean {
     const isUnmade = (step: string) =>
       !this.#failures.wasCalled(step) && this.#store.entriesOf(step).length === 0;
     return this.#standing.has(call.name) ||
       this.#failures.missedAfter(entries.at(-1)!).some((each) =>
-        each.position < position &&
+        each.position < position && EFFECTS.includes(each.kind) &&
         (each.in === (call.outer?.name ?? "") || (each.in && isUnmade(each.in)))
       );
   }
