@@ -622,7 +622,7 @@ testsOnOneBroker("job pauses", { durable: true }, {
     const once = (name: string) => failed.has(name) || (failed.add(name), decline());
     await using _ = queue.work((job) =>
       Promise.all([..."abc"].map((name) => {
-        const mail = () => job.step(`mail ${name}`, () => once(name), ONCE).catch(decline);
+        const mail = () => job.step(`mail ${name}`, () => once(name), ONCE);
         const options = job.data ? { steps: [name] } : {};
         return job.step(name, mail, ONCE).catch(() => job.retryAfter(20, options));
       }))
@@ -630,6 +630,23 @@ testsOnOneBroker("job pauses", { durable: true }, {
     for (const isNamed of [false, true]) {
       failed.clear();
       assertEquals(await (await queue.add(isNamed)).result(SOON), [true, true, true]);
+    }
+  }),
+
+  "a pause leaves the failures final that a step has not passed on": onQueue(async (queue) => {
+    let calls: string[] = [];
+    await using _ = queue.work((job) => {
+      const order = async () => {
+        await job.step("mail", () => (calls.push("mail"), decline()), ONCE).catch(() => {});
+        if (calls.push("ship") < 4) await decline();
+      };
+      const options = job.data ? { steps: ["order"] } : {};
+      return job.step("order", order, ONCE).catch(() => job.retryAfter(20, options));
+    });
+    for (const isNamed of [false, true]) {
+      calls = [];
+      await (await queue.add(isNamed)).result(SOON);
+      assertEquals(calls, ["mail", "ship", "ship", "ship"]);
     }
   }),
 

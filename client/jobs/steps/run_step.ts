@@ -85,6 +85,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
       const replayed = thrown ? undefined : failures.watch(name);
       const { error } = thrown ?? errors.decode(entry.data!, replayed);
       const failure = failures.add({ call, entry, error, replayed });
+      if (thrown) run.reruns.threw(failure);
       await order.finish(call, entry.position, storing);
       step.job.written?.order.settled(name);
       return { error, failure };

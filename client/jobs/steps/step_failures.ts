@@ -2,7 +2,7 @@
 // failure is final. Only a `retryAfter`, or a retry of the dead job, makes its call run again.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import type { Call } from "./call_order.ts";
+import { type Call, isInside } from "./call_order.ts";
 import { ErrorWatch, unwatched } from "./error_watch.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 import { isError } from "../../internal/realm.ts";
@@ -125,6 +125,16 @@ export class StepFailures {
   /** The failures that the handler, or the function of `step`, has got from its own calls. */
   receivedIn(step: Call | undefined): Failure[] {
     return [...this.#all].filter((each) => each.call.outer === step && "callsBefore" in each);
+  }
+
+  /** The failures inside the step of `failure` that its function has passed on in this run. */
+  passedOnBy(failure: Failure): Failure[] {
+    return this.#causing(failure.error).filter(({ call }) => isInside(call, failure.call));
+  }
+
+  /** The latest failure of the call `name` in this run. */
+  of(name: string): Failure | undefined {
+    return [...this.#all].findLast(({ entry }) => entry.name === name);
   }
 
   /** The entries after `entry` of calls that this run has not made. */

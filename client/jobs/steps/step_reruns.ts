@@ -35,7 +35,7 @@ export class StepReruns {
 
   /** Takes back the failure that a pause responds to; `isAtOnce` if it does so in a turn. */
   respond(cause: Failure, isAtOnce: boolean): void {
-    const names = this.#take(cause.entry.name);
+    const names = this.#take(cause);
     if (!isAtOnce) return;
     // The calls that a step's function makes from now on belong to its other branches.
     cause.hasPaused = true;
@@ -44,8 +44,8 @@ export class StepReruns {
 
   /** Takes back the failures of the handler's calls, or of those in `step`, that led to no call. */
   takeUnanswered(step: Call | undefined): void {
-    for (const { entry, hasLedToCall } of this.#failures.receivedIn(step)) {
-      if (!hasLedToCall && !this.#doubtful.has(entry.name)) this.#take(entry.name);
+    for (const failure of this.#failures.receivedIn(step)) {
+      if (!failure.hasLedToCall && !this.#doubtful.has(failure.entry.name)) this.#take(failure);
     }
   }
 
@@ -54,16 +54,29 @@ export class StepReruns {
     for (const name of names) this.#named.add(name);
   }
 
+  /**
+   * Notes that a step's function has thrown. A step that was taken back after only a replay of its
+   * failure meets the failure inside it again, which is then taken back too.
+   */
+  threw(failure: Failure): void {
+    const entries = this.#store.entriesOf(failure.entry.name);
+    const retried = entries.findLast(({ kind }) => kind === "retried");
+    if (retried === undefined) return;
+    for (const { entry } of this.#failures.passedOnBy(failure)) {
+      if (entry.position < retried.position) this.#doubtful.add(entry.name);
+    }
+  }
+
   /** A warning if the handler, or the function of `step`, has got only failures that stay final. */
   warningFor(step: Call | undefined): string | undefined {
     const stands = (name: string) => this.#standing.has(name) && !this.#named.has(name);
     let final: string | undefined;
-    for (const { entry: { name } } of this.#failures.receivedIn(step)) {
+    for (const failure of this.#failures.receivedIn(step)) {
+      const { name } = failure.entry;
       if (stands(name) || !(this.#doubtful.has(name) || this.#named.has(name))) final = name;
       else {
-        const inner = this.#failedInside(name);
-        if (inner.length === 0 || !inner.every(stands)) return undefined;
-        final = inner.at(-1);
+        final = this.#passedOnBy(failure).find(stands);
+        if (final === undefined) return undefined;
       }
     }
     if (final === undefined) return undefined;
@@ -73,8 +86,11 @@ export class StepReruns {
 
   /** Notes what the run's pauses have taken back, after all calls that may depend on that. */
   end(): void {
-    for (const name of this.#named) this.#take(name);
-    this.#note(this.#doubtful);
+    for (const name of this.#named) {
+      const failure = this.#failures.of(name);
+      if (failure !== undefined) this.#take(failure);
+    }
+    this.#note([...this.#doubtful, ...this.#named]);
   }
 
   /** What a pause has taken back of the step `call`, if a stored call may still depend on that. */
@@ -91,24 +107,15 @@ export class StepReruns {
     return true;
   }
 
-  /** Marks a step, and the failed calls inside it, which it would only meet again. */
-  #take(name: string): string[] {
-    const names = [name, ...this.#failedInside(name)];
-    for (const each of names) this.#doubtful.add(each);
+  /** Marks a step, and the failures that it has passed on, which it would only meet again. */
+  #take(failure: Failure): string[] {
+    const names = [failure.entry.name, ...this.#passedOnBy(failure)];
+    for (const name of names) this.#doubtful.add(name);
     return names;
   }
 
-  /** The calls without a result that have failed inside `step`, if that has no result either. */
-  #failedInside(step: string): string[] {
-    const store = this.#store;
-    const steps = new Set(store.first(step, "step") ? [] : [step]);
-    for (const outer of steps) {
-      for (const name of store.names) {
-        if (store.first(name, "failed")?.within !== outer) continue;
-        if (!store.first(name, "step")) steps.add(name);
-      }
-    }
-    return [...steps].slice(1);
+  #passedOnBy(failure: Failure): string[] {
+    return this.#failures.passedOnBy(failure).map(({ entry }) => entry.name);
   }
 
   /** Notes `retried` entries for the calls whose failure is final, unless it is too late. */
