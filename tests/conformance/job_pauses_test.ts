@@ -536,8 +536,7 @@ testsOnOneBroker("job pauses", { durable: true }, {
     }
   }),
 
-  "of a pause and a compensation inside a step, the first counts": onQueue(async (queue) => {
-    using _warnings = captureWarnings(STANDS);
+  "a compensation beside a pause inside a step does not start": onQueue(async (queue) => {
     for (const isPauseFirst of [false, true]) {
       const calls: string[] = [];
       let catches = 0;
@@ -555,7 +554,7 @@ testsOnOneBroker("job pauses", { durable: true }, {
         )
       );
       await (await queue.add(0)).result(SOON);
-      assertEquals(calls, ["charge", isPauseFirst ? "charge" : "refund"]);
+      assertEquals(calls, ["charge", "charge"]);
     }
   }),
 
@@ -583,9 +582,8 @@ testsOnOneBroker("job pauses", { durable: true }, {
       const next = () => {
         const name = waiting.shift();
         if (name === undefined) return;
-        const mail = job.step(name, () => once(name), ONCE);
+        const mail = job.step(name, () => once(name), ONCE).finally(next);
         mails.push(mail.catch(() => job.retryAfter(20)));
-        mail.then(next, next);
       };
       next(), next();
       for (const mail of mails) await mail;

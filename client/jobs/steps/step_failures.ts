@@ -20,9 +20,9 @@ export interface Failure {
   readonly replayed?: ErrorWatch | undefined;
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
-  /** Whether its caller made a call on receiving the error, before another of its calls settled. */
-  hasLedToCall?: true;
-  /** Whether a pause has responded to it in its turn, so that no call that follows it starts. */
+  /** The calls that its caller made on receiving the error, before another of its calls settled. */
+  ledTo?: Call[];
+  /** Whether a pause has responded to it in its turn, so that those calls do not start. */
   hasPaused?: true;
 }
 
@@ -75,7 +75,7 @@ export class StepFailures {
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
     const latest = this.#latest.get(call.outer ?? this);
-    if (latest !== undefined) latest.hasLedToCall = true;
+    if (latest !== undefined) (latest.ledTo ??= []).push(call);
     return latest;
   }
 
@@ -116,10 +116,13 @@ export class StepFailures {
     return this.#causing(error).find((each) => each === this.misleading(each.call.outer));
   }
 
-  /** The latest failure of the handler's calls, or of those in `step`, if it has led to no call. */
+  /**
+   * The latest failure of the handler's calls, or of those in `step`, unless it has led to a call
+   * that has started. One that has not may be the next call of a concurrency limiter.
+   */
   latestIn(step: Call | undefined): Failure | undefined {
     const latest = this.#latest.get(step ?? this);
-    return latest?.hasLedToCall ? undefined : latest;
+    return latest?.ledTo?.some(({ state }) => state.is !== "loading") ? undefined : latest;
   }
 
   /** The failures that the handler, or the function of `step`, has got from its own calls. */

@@ -45,7 +45,7 @@ export class StepReruns {
   /** Takes back the failures of the handler's calls, or of those in `step`, that led to no call. */
   takeUnanswered(step: Call | undefined): void {
     for (const failure of this.#failures.receivedIn(step)) {
-      if (!failure.hasLedToCall && !this.#doubtful.has(failure.entry.name)) this.#take(failure);
+      if (!failure.ledTo && !this.#doubtful.has(failure.entry.name)) this.#take(failure);
     }
   }
 
