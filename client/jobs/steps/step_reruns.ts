@@ -81,7 +81,8 @@ export class StepReruns {
     }
     if (final === undefined) return undefined;
     return `retryAfter does not run the failed step "${final}" again: if the job pauses ` +
-      "because of it and has not compensated it, name it in `steps`, and otherwise pass `steps: []`";
+      "because of it and has not compensated it, name it in `steps`, and otherwise pass " +
+      "`steps: []`";
   }
 
   /** Notes what the run's pauses have taken back, after all calls that may depend on that. */
