@@ -24,36 +24,41 @@ async function chain(job: HandlerJob, length: number): Promise<void> {
   for (let at = 0; at < length; at++) await job.step(`link ${at}`, () => sleep(5));
 }
 
-/** Ways in which a handler gets from the failure of `charge` to `respond`. */
-const DETOURS: Record<string, (job: HandlerJob, charge: Run, respond: Run) => Promise<unknown>> = {
+type Detour = (job: HandlerJob, charge: Run, respond: Run) => Promise<unknown>;
+
+/** Ways in which a handler gets from the failure of `charge` to `respond` only after `other`. */
+const indirectly = (beside: string, other: Handler): Record<string, Detour> => ({
+  [`after I/O beside ${beside}`]: (job, charge, respond) =>
+    Promise.all([charge().catch(() => sleep(20).then(respond)), other(job)]),
+  [`after ${beside}`]: async (job, charge, respond) => {
+    const [{ status }] = await Promise.allSettled([charge(), other(job)]);
+    if (status === "rejected") await respond();
+  },
+  [`by an await after ${beside}`]: async (job, charge, respond) => {
+    const charging = charge();
+    charging.catch(() => {});
+    await other(job);
+    await charging.catch(respond);
+  },
+  [`through a step beside ${beside}`]: async (job, charge, respond) => {
+    const [{ status }] = await Promise.allSettled([job.step("pay", charge, ONCE), other(job)]);
+    if (status === "rejected") await respond();
+  },
+});
+
+const PLAIN_DETOURS: Record<string, Detour> = {
   "at once": (job, charge, respond) => Promise.all([charge().catch(respond), chain(job, 3)]),
   "after a log line": (job, charge, respond) =>
     Promise.all([charge().catch(() => job.log("declined").then(respond)), chain(job, 3)]),
-  "after I/O": (job, charge, respond) =>
-    Promise.all([charge().catch(() => sleep(20).then(respond)), chain(job, 20)]),
-  "after another step": async (job, charge, respond) => {
-    const [{ status }] = await Promise.allSettled([charge(), job.step("slow", () => sleep(20))]);
-    if (status === "rejected") await respond();
-  },
-  "after a chain": async (job, charge, respond) => {
-    const [{ status }] = await Promise.allSettled([charge(), chain(job, 3)]);
-    if (status === "rejected") await respond();
-  },
+  ...indirectly("another step", (job) => job.step("slow", () => sleep(20))),
   "after a sleep": async (job, charge, respond) => {
     const [{ status }] = await Promise.allSettled([charge(), job.sleep("nap", 100)]);
     if (status === "rejected") await respond();
   },
-  "by a late await": async (job, charge, respond) => {
-    const charging = charge();
-    charging.catch(() => {});
-    await chain(job, 3);
-    await charging.catch(respond);
-  },
-  "through a step": async (job, charge, respond) => {
-    const [{ status }] = await Promise.allSettled([job.step("pay", charge, ONCE), chain(job, 3)]);
-    if (status === "rejected") await respond();
-  },
 };
+/** Here a later link of the chain looks like a compensation. */
+const OVERTAKEN = indirectly("a chain", (job) => chain(job, 3));
+const DETOURS = { ...PLAIN_DETOURS, ...OVERTAKEN };
 
 /** Runs `handler` as it is, and then inside a step. */
 const plainAndNested = (handler: Handler): Handler[] => [
@@ -63,7 +68,7 @@ const plainAndNested = (handler: Handler): Handler[] => [
 
 testsOnOneBroker("job pauses", { durable: true }, {
   "a pause that responds to a failure runs its step again": onQueue(async (queue) => {
-    for (const [name, detour] of Object.entries(DETOURS)) {
+    for (const [name, detour] of Object.entries(PLAIN_DETOURS)) {
       let charges = 0;
       const handlers = plainAndNested((job) => {
         const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
@@ -74,6 +79,41 @@ testsOnOneBroker("job pauses", { durable: true }, {
         await using _ = queue.work(handler);
         await (await queue.add(name)).result(SOON).catch(() => {});
         assertEquals(charges, 2, name);
+      }
+    }
+  }),
+
+  "a direct pause runs a step again that a chain has overtaken": onQueue(async (queue) => {
+    let charges = 0;
+    const handlers = plainAndNested(async (job) => {
+      const links = chain(job, 2);
+      await job.step("charge", () => ++charges > 1 || links.then(decline), ONCE).catch(async () => {
+        if (job.data) await job.log("declined").then(() => job.progress(1));
+        await job.retryAfter(20);
+      });
+    });
+    for (const [handler, logs] of handlers.flatMap((each) => [[each, 0], [each, 1]] as const)) {
+      charges = 0;
+      await using _ = queue.work(handler);
+      await (await queue.add(logs)).result(SOON);
+      assertEquals(charges, 2);
+    }
+  }),
+
+  "a late pause warns of a step that a chain has overtaken": onQueue(async (queue) => {
+    using warnings = captureWarnings(STANDS);
+    for (const [name, detour] of Object.entries(OVERTAKEN)) {
+      let [charges, warned] = [0, 0];
+      const handlers = plainAndNested((job) => {
+        const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
+        const steps = () => warnings.texts.length > warned ? { steps: ["charge", "pay"] } : {};
+        return detour(job, charge, () => job.retryAfter(20, steps()));
+      });
+      for (const handler of handlers) {
+        [charges, warned] = [0, warnings.texts.length];
+        await using _ = queue.work(handler);
+        await (await queue.add(name)).result(SOON);
+        assertEquals([charges, warnings.texts.length], [2, warned + 1], name);
       }
     }
   }),
@@ -107,6 +147,42 @@ testsOnOneBroker("job pauses", { durable: true }, {
         await using _ = queue.work(handler);
         const isRefunded = await (await queue.add(name)).result(SOON);
         assertEquals([calls, isRefunded], [["charge", "refund"], true], name);
+      }
+    }
+  }),
+
+  "pauses do not repeat a step that was compensated while it ran": onQueue(async (queue) => {
+    using _warnings = captureWarnings(/does not run the failed step/);
+    const giveUps: Record<string, (job: HandlerJob, charge: Promise<unknown>) => unknown> = {
+      "a failure": (job, charge) => Promise.all([job.step("hotel", decline, ONCE), charge]),
+      "a deadline": (job, charge) => Promise.race([job.sleep("limit", 1), charge]),
+      "a result": (job, charge) => Promise.race([job.step("fraud", () => true), charge]),
+    };
+    // The shortest polls end in the turn in which a replay delivers the failure.
+    const turn = () => new Promise(setImmediate);
+    const polls = [() => {}, () => sleep(20), turn, () => turn().then(turn)];
+    for (const [name, giveUp] of Object.entries(giveUps)) {
+      for (const [at, ask] of [...polls, ...polls].entries()) {
+        let [calls, asks, refunding]: [string[], number, PromiseWithResolvers<void>?] = [[], 0];
+        const [failMs, refundMs] = at < polls.length ? [0, 10] : [10, 0];
+        const handlers = plainAndNested(async (job) => {
+          const failLate = () => refunding!.promise.then(() => sleep(failMs)).then(decline);
+          const charge = job.step("charge", () => calls.push("charge") > 1 || failLate(), ONCE);
+          await Promise.allSettled([giveUp(job, charge)]);
+          await job.step("refund", () => {
+            calls.push("refund");
+            refunding!.resolve();
+            return sleep(refundMs);
+          });
+          await ask();
+          if (++asks < 5) await job.retryAfter(5);
+        });
+        for (const handler of handlers) {
+          [calls, asks, refunding] = [[], 0, Promise.withResolvers()];
+          await using _ = queue.work(handler);
+          await (await queue.add(0)).result(SOON);
+          assertEquals(calls, ["charge", "refund"], `${name}, poll ${at}`);
+        }
       }
     }
   }),

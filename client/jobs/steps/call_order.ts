@@ -8,6 +8,8 @@ import type { SharedTurns } from "./shared_turns.ts";
 
 /** While steps run, a call that waits for children checks this often, at first. */
 const FIRST_CHECK_MS = 1000;
+/** The microtasks after a failure in which the handler responds to it directly. */
+const RESPONSE_TICKS = 100;
 
 /** What a call waits for. */
 export interface Wait {
@@ -63,6 +65,7 @@ export class CallOrder {
   readonly #onIdle: (waits: readonly Wait[]) => number;
   /** Whether the handler may still be responding to the last call that settled. */
   #isInTurn = false;
+  #responseTicks = 0;
   #isHandlerOver = false;
   #isPaused = false;
   /** The requests of `aside` from the last turn, such as `job.log`. They settle before calls. */
@@ -100,9 +103,20 @@ export class CallOrder {
     return this.#calls.values().some(({ state }) => "rank" in state);
   }
 
-  /** Whether the turn in which the last call settled is still running. */
-  get isInTurn(): boolean {
-    return this.#isInTurn;
+  /**
+   * Whether the caller continues from a failure, and has awaited nothing since but `aside`. Being
+   * in the failure's turn does not show that, because other I/O can end in the same turn.
+   */
+  get isResponding(): boolean {
+    return this.#responseTicks > 0;
+  }
+
+  /** Notes that a call throws its failure now. */
+  async beginResponse(): Promise<void> {
+    const isCounting = this.isResponding;
+    this.#responseTicks = RESPONSE_TICKS;
+    if (isCounting) return;
+    for (; this.#responseTicks > 0; this.#responseTicks--) await Promise.resolve();
   }
 
   open(outer: Call | undefined, name = "", hasEffect = false): Call {
@@ -159,7 +173,12 @@ export class CallOrder {
    * Awaits a request that stores no entry, and lets no call settle meanwhile, so that the request's
    * duration cannot change their order. Inside `step`, it does so only if that step has made calls.
    */
-  async aside<Value>(request: Promise<Value>, step?: Call): Promise<Value> {
+  aside<Value>(request: Promise<Value>, step?: Call): Promise<Value> {
+    const answer = this.#inOrder(request, step);
+    return this.isResponding ? answer.finally(() => void this.beginResponse()) : answer;
+  }
+
+  async #inOrder<Value>(request: Promise<Value>, step: Call | undefined): Promise<Value> {
     if (step !== undefined) {
       await Promise.resolve();
       if (step.inner === 0) return await request;

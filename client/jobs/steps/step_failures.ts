@@ -22,8 +22,18 @@ export interface Failure {
   callsBefore?: number;
   /** The calls that its caller made on receiving the error, before another of its calls settled. */
   ledTo?: Call[];
-  /** Whether a pause has responded to it in its turn, so that those calls do not start. */
+  /** Whether a pause has responded to it directly, so that those calls do not start. */
   hasPaused?: true;
+}
+
+/** What the handler, or a step's function, has got and done so far. */
+interface Progress {
+  /** How many of its calls have settled. */
+  settled: number;
+  /** The value of `settled` when it last made a call with an effect. */
+  settledAtEffect: number;
+  /** The failure that it got last, unless one of its calls has settled since. */
+  latest?: Failure | undefined;
 }
 
 export class StepFailures {
@@ -33,11 +43,10 @@ export class StepFailures {
   readonly #all = new Set<Failure>();
   readonly #watches: [name: string, ErrorWatch][] = [];
   #calls = 0;
-  /**
-   * The failure that each step's function got last, unless one of its calls has settled since. The
-   * key for the handler is `this`.
-   */
-  readonly #latest = new WeakMap<object, Failure | undefined>();
+  /** By step; the key for the handler is `this`. */
+  readonly #progress = new WeakMap<object, Progress>();
+  /** By call, how many calls of its caller had settled when it was made. */
+  readonly #settledBefore = new WeakMap<Call, number>();
 
   constructor(store: StepStore) {
     this.#store = store;
@@ -74,7 +83,10 @@ export class StepFailures {
     this.#calls++;
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
-    const latest = this.#latest.get(call.outer ?? this);
+    const progress = this.#progressOf(call.outer);
+    const { settled, latest } = progress;
+    if (settled > 0) this.#settledBefore.set(call, settled);
+    if (call.hasEffect) progress.settledAtEffect = settled;
     if (latest !== undefined) (latest.ledTo ??= []).push(call);
     return latest;
   }
@@ -86,7 +98,9 @@ export class StepFailures {
 
   /** Notes that a call has settled, with `failure` if it threw. */
   settled({ outer }: Call, failure: Failure | undefined): void {
-    this.#latest.set(outer ?? this, failure);
+    const progress = this.#progressOf(outer);
+    progress.settled++;
+    progress.latest = failure;
     if (failure !== undefined) failure.callsBefore = this.#calls;
   }
 
@@ -118,11 +132,18 @@ export class StepFailures {
 
   /**
    * The latest failure of the handler's calls, or of those in `step`, unless it has led to a call
-   * that has started. One that has not may be the next call of a concurrency limiter.
+   * that has started. One that has not may be the next call of a concurrency limiter. A pause that
+   * is not `isDirect` may have another reason, so it does not count a failure that was overtaken.
    */
-  latestIn(step: Call | undefined): Failure | undefined {
-    const latest = this.#latest.get(step ?? this);
-    return latest?.ledTo?.some(({ state }) => state.is !== "loading") ? undefined : latest;
+  latestIn(step: Call | undefined, isDirect: boolean): Failure | undefined {
+    const { latest } = this.#progressOf(step);
+    if (latest?.ledTo?.some(({ state }) => state.is !== "loading")) return undefined;
+    return latest && (isDirect || !this.isOvertaken(latest)) ? latest : undefined;
+  }
+
+  /** Whether the caller of the failed call has got an outcome since, and then caused an effect. */
+  isOvertaken({ call }: Failure): boolean {
+    return this.#progressOf(call.outer).settledAtEffect > (this.#settledBefore.get(call) ?? 0);
   }
 
   /** The failures that the handler, or the function of `step`, has got from its own calls. */
@@ -152,6 +173,12 @@ export class StepFailures {
     return [...this.#all]
       .filter((each) => causing.includes(each) || !this.#isPassed(each))
       .map(({ entry }) => entry.name);
+  }
+
+  #progressOf(step: Call | undefined): Progress {
+    let progress = this.#progress.get(step ?? this);
+    if (!progress) this.#progress.set(step ?? this, progress = { settled: 0, settledAtEffect: 0 });
+    return progress;
   }
 
   /** Whether the handler has made any call since it got the error. */

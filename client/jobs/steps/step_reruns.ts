@@ -33,19 +33,20 @@ export class StepReruns {
     this.#failures = failures;
   }
 
-  /** Takes back the failure that a pause responds to; `isAtOnce` if it does so in a turn. */
-  respond(cause: Failure, isAtOnce: boolean): void {
+  /** Takes back the failure that a pause responds to; `isDirect` if it has awaited no I/O. */
+  respond(cause: Failure, isDirect: boolean): void {
     const names = this.#take(cause);
-    if (!isAtOnce) return;
+    if (!isDirect) return;
     // The calls that a step's function makes from now on belong to its other branches.
     cause.hasPaused = true;
     this.#note(names);
   }
 
-  /** Takes back the failures of the handler's calls, or of those in `step`, that led to no call. */
+  /** Takes back the failures of the handler, or of `step`, that no later call may have answered. */
   takeUnanswered(step: Call | undefined): void {
     for (const failure of this.#failures.receivedIn(step)) {
-      if (!failure.ledTo && !this.#doubtful.has(failure.entry.name)) this.#take(failure);
+      if (failure.ledTo || this.#failures.isOvertaken(failure)) continue;
+      if (!this.#doubtful.has(failure.entry.name)) this.#take(failure);
     }
   }
 

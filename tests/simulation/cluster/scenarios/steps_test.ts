@@ -131,7 +131,7 @@ export const SCENARIOS: Scenarios = {
         ["dead", 1, 1],
       ],
       [(job) => job.retryAfter(100), ["completed", 1, 3]],
-      [(job) => sleep(500).then(() => job.retryAfter(100)), ["completed", 1, 3]],
+      [(job) => sleep(500).then(() => job.retryAfter(100, { steps: ["a"] })), ["completed", 1, 3]],
     ];
     for (const [respond, expected] of responses) {
       let runs = 0;
