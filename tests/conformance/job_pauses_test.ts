@@ -187,6 +187,22 @@ testsOnOneBroker("job pauses", { durable: true }, {
     }
   }),
 
+  "pauses keep a branch that an unawaited step's failure has chosen": onQueue(async (queue) => {
+    using _warnings = captureWarnings(STANDS);
+    const calls: string[] = [];
+    let polls = 0;
+    await using _ = queue.work(async (job) => {
+      let next = "ship";
+      job.step("charge", () => calls.push("charge") > 1 || decline(), ONCE)
+        .catch(() => next = "cancel");
+      await job.step("pack", () => sleep(20));
+      await job.step(next, () => calls.push(next));
+      if (++polls < 5) await job.retryAfter(20);
+    });
+    await (await queue.add(0)).result(SOON);
+    assertEquals(calls, ["charge", "cancel"]);
+  }),
+
   "a pause that only a replay makes leaves a compensated failure final": onQueue(async (queue) => {
     using warnings = captureWarnings(STANDS);
     let [calls, catches]: [string[], number] = [[], 0];
