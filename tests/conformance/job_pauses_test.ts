@@ -728,7 +728,7 @@ testsOnOneBroker("job pauses", { durable: true }, {
     await using _ = queue.work((job) => {
       const order = async () => {
         await job.step("mail", () => (calls.push("mail"), decline()), ONCE).catch(() => {});
-        if (calls.push("ship") < 4) await decline();
+        if (calls.push("ship") < 4) await sleep(5).then(decline);
       };
       const options = job.data ? { steps: ["order"] } : {};
       return job.step("order", order, ONCE).catch(() => job.retryAfter(20, options));
@@ -737,6 +737,57 @@ testsOnOneBroker("job pauses", { durable: true }, {
       calls = [];
       await (await queue.add(isNamed)).result(SOON);
       assertEquals(calls, ["mail", "ship", "ship", "ship"]);
+    }
+  }),
+
+  "a pause takes back a failure that a step has reworded": onQueue(async (queue) => {
+    let charges = 0;
+    await using _ = queue.work((job) => {
+      const reworded = (name: string, run: Run) => job.step(name, () => run().catch(decline), ONCE);
+      const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
+      return reworded("order", () => reworded("pay", charge))
+        .catch(() => job.retryAfter(20, job.data ? { steps: ["order"] } : {}));
+    });
+    for (const isNamed of [false, true]) {
+      charges = 0;
+      assertEquals(await (await queue.add(isNamed)).result(SOON), true);
+    }
+  }),
+
+  "a pause does not repeat a saga that a step has rethrown": onQueue(async (queue) => {
+    using warnings = captureWarnings(/failed step "hotel"/);
+    const calls: string[] = [];
+    let pauses = 0;
+    await using _ = queue.work((job) => {
+      const book = (name: string, delayMs: number) =>
+        job.step(name, () => (calls.push(name), sleep(delayMs).then(decline)), ONCE);
+      return job.step("trip", () => {
+        const bookings = [book("hotel", 0), book("charge", 50)];
+        return Promise.all(bookings).catch(async (error) => {
+          await job.step("refund", () => calls.push("refund"));
+          await Promise.allSettled(bookings);
+          throw error;
+        });
+      }, ONCE).catch(() => ++pauses > 4 || job.retryAfter(20));
+    });
+    await (await queue.add(0)).result(SOON);
+    assertEquals([calls, warnings.texts.length], [["hotel", "charge", "refund"], 1]);
+  }),
+
+  "a step that keeps failing does not starve one that failed earlier": onQueue(async (queue) => {
+    let [charges, pauses] = [0, 0];
+    const handlers = plainAndNested(async (job) => {
+      const [{ status }] = await Promise.allSettled([
+        job.step("charge", () => ++charges > 1 || decline(), ONCE),
+        job.step("mail", () => sleep(20).then(decline), ONCE),
+      ]);
+      if (status === "rejected" && ++pauses < 5) await job.retryAfter(20);
+    });
+    for (const handler of handlers) {
+      [charges, pauses] = [0, 0];
+      await using _ = queue.work(handler);
+      await (await queue.add(0)).result(SOON);
+      assertEquals([charges, pauses], [2, 2]);
     }
   }),
 

@@ -2,7 +2,7 @@
 // failure is final. Only a `retryAfter`, or a retry of the dead job, makes its call run again.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { type Call, isInside } from "./call_order.ts";
+import type { Call } from "./call_order.ts";
 import { ErrorWatch, unwatched } from "./error_watch.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 import { isError } from "../../internal/realm.ts";
@@ -34,6 +34,8 @@ interface Progress {
   settledAtEffect: number;
   /** The failure that it got last, unless one of its calls has settled since. */
   latest?: Failure | undefined;
+  /** The failure in direct response to which the function has thrown, with any error. */
+  threwAt?: Failure | undefined;
 }
 
 export class StepFailures {
@@ -104,6 +106,11 @@ export class StepFailures {
     if (failure !== undefined) failure.callsBefore = this.#calls;
   }
 
+  /** Notes that the function of `step` has thrown; `isDirect` if it comes from a failure. */
+  thrown(step: Call, isDirect: boolean): void {
+    this.#progressOf(step).threwAt = isDirect ? this.latestIn(step, true) : undefined;
+  }
+
   /** Whether `error` is, or was caused by, the failure of a call. */
   isFinal(error: unknown): boolean {
     return this.#causing(error).length > 0;
@@ -151,9 +158,18 @@ export class StepFailures {
     return [...this.#all].filter((each) => each.call.outer === step && "callsBefore" in each);
   }
 
-  /** The failures inside the step of `failure` that its function has passed on in this run. */
+  /** The failures inside the step of `failure` that have made its function throw in this run. */
+  causesOf({ call, error }: Failure): Failure[] {
+    const { threwAt } = this.#progressOf(call);
+    const rethrown = this.#causing(error).filter((each) => each.call.outer === call);
+    return rethrown.length === 0 && threwAt ? [threwAt] : rethrown;
+  }
+
+  /** The causes of `failure` that their callers cannot have compensated, and so on inwards. */
   passedOnBy(failure: Failure): Failure[] {
-    return this.#causing(failure.error).filter(({ call }) => isInside(call, failure.call));
+    const { threwAt } = this.#progressOf(failure.call);
+    return this.causesOf(failure).filter((each) => each === threwAt || !this.isOvertaken(each))
+      .flatMap((each) => [each, ...this.passedOnBy(each)]);
   }
 
   /** The latest failure of the call `name` in this run. */
@@ -202,7 +218,7 @@ export class StepFailures {
   #causing(thrown: unknown): Failure[] {
     const errors = new Set([thrown]);
     for (let [level, depth] = [[thrown], 0]; depth < MAX_CAUSES; depth++) {
-      level = level.flatMap((error) => unwatched(() => isError(error) ? causesOf(error) : []));
+      level = level.flatMap((error) => unwatched(() => isError(error) ? wrappedIn(error) : []));
       for (const error of level) errors.add(error);
     }
     return [...this.#all].filter(({ error }) => errors.has(error));
@@ -221,7 +237,7 @@ function lacking(name: string, { lookedAt }: ErrorWatch): string {
   return `the handler uses what the stored copy of the error of "${name}" lacks (${lookedAt})`;
 }
 
-function causesOf(error: Error): unknown[] {
+function wrappedIn(error: Error): unknown[] {
   const errors = "errors" in error && Array.isArray(error.errors) ? error.errors : [];
   return error.cause === undefined ? errors : [error.cause, ...errors];
 }

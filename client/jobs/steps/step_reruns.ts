@@ -33,8 +33,17 @@ export class StepReruns {
     this.#failures = failures;
   }
 
-  /** Takes back the failure that a pause responds to; `isDirect` if it has awaited no I/O. */
-  respond(cause: Failure, isDirect: boolean): void {
+  /**
+   * Takes back the `cause` of a pause in the handler or in `step`, and that function's other
+   * failures that no later call may have answered. `isDirect` if the pause has awaited no I/O.
+   */
+  takeUnnamed(step: Call | undefined, cause: Failure | undefined, isDirect: boolean): void {
+    for (const failure of this.#failures.receivedIn(step)) {
+      // The branch of a new failure may still be on its way to a compensation.
+      if (!failure.replayed || failure.ledTo || this.#failures.isOvertaken(failure)) continue;
+      if (!this.#doubtful.has(failure.entry.name)) this.#take(failure);
+    }
+    if (cause === undefined) return;
     const names = this.#take(cause);
     if (!isDirect) return;
     // The calls that a step's function makes from now on belong to its other branches.
@@ -42,17 +51,10 @@ export class StepReruns {
     this.#note(names);
   }
 
-  /** Takes back the failures of the handler, or of `step`, that no later call may have answered. */
-  takeUnanswered(step: Call | undefined): void {
-    for (const failure of this.#failures.receivedIn(step)) {
-      if (failure.ledTo || this.#failures.isOvertaken(failure)) continue;
-      if (!this.#doubtful.has(failure.entry.name)) this.#take(failure);
-    }
-  }
-
   /** Takes back the failures of the steps that a pause names. */
   takeNamed(names: readonly string[]): void {
     for (const name of names) this.#named.add(name);
+    this.#takeNamed();
   }
 
   /**
@@ -70,28 +72,16 @@ export class StepReruns {
 
   /** A warning if the handler, or the function of `step`, has got only failures that stay final. */
   warningFor(step: Call | undefined): string | undefined {
-    const stands = (name: string) => this.#standing.has(name) && !this.#named.has(name);
-    let final: string | undefined;
-    for (const failure of this.#failures.receivedIn(step)) {
-      const { name } = failure.entry;
-      if (stands(name) || !(this.#doubtful.has(name) || this.#named.has(name))) final = name;
-      else {
-        final = this.#passedOnBy(failure).find(stands);
-        if (final === undefined) return undefined;
-      }
-    }
-    if (final === undefined) return undefined;
-    return `retryAfter does not run the failed step "${final}" again: if the job pauses ` +
+    const finals = this.#failures.receivedIn(step).map((failure) => this.#finalIn(failure));
+    if (finals.length === 0 || finals.includes(undefined)) return undefined;
+    return `retryAfter does not run the failed step "${finals.at(-1)}" again: if the job pauses ` +
       "because of it and has not compensated it, name it in `steps`, and otherwise pass " +
       "`steps: []`";
   }
 
   /** Notes what the run's pauses have taken back, after all calls that may depend on that. */
   end(): void {
-    for (const name of this.#named) {
-      const failure = this.#failures.of(name);
-      if (failure !== undefined) this.#take(failure);
-    }
+    this.#takeNamed();
     this.#note([...this.#doubtful, ...this.#named]);
   }
 
@@ -109,15 +99,26 @@ export class StepReruns {
     return true;
   }
 
+  #takeNamed(): void {
+    for (const name of this.#named) {
+      const failure = this.#failures.of(name);
+      if (failure !== undefined) this.#take(failure);
+    }
+  }
+
   /** Marks a step, and the failures that it has passed on, which it would only meet again. */
   #take(failure: Failure): string[] {
-    const names = [failure.entry.name, ...this.#passedOnBy(failure)];
+    const names = [failure, ...this.#failures.passedOnBy(failure)].map(({ entry }) => entry.name);
     for (const name of names) this.#doubtful.add(name);
     return names;
   }
 
-  #passedOnBy(failure: Failure): string[] {
-    return this.#failures.passedOnBy(failure).map(({ entry }) => entry.name);
+  /** The name of the failed step, or of one that has caused its failure, if that stays final. */
+  #finalIn(failure: Failure): string | undefined {
+    const { name } = failure.entry;
+    const isTaken = this.#doubtful.has(name) && !this.#standing.has(name);
+    if (!isTaken && !this.#named.has(name)) return name;
+    return this.#failures.causesOf(failure).map((each) => this.#finalIn(each)).find(Boolean);
   }
 
   /** Notes `retried` entries for the calls whose failure is final, unless it is too late. */
