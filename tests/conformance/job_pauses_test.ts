@@ -724,11 +724,12 @@ testsOnOneBroker("job pauses", { durable: true }, {
   }),
 
   "a pause leaves the failures final that a step has not passed on": onQueue(async (queue) => {
+    using _warnings = captureWarnings(/failed step "mail"/);
     let calls: string[] = [];
     await using _ = queue.work((job) => {
       const order = async () => {
         await job.step("mail", () => (calls.push("mail"), decline()), ONCE).catch(() => {});
-        if (calls.push("ship") < 4) await sleep(5).then(decline);
+        if (calls.push("ship") < 4) await decline();
       };
       const options = job.data ? { steps: ["order"] } : {};
       return job.step("order", order, ONCE).catch(() => job.retryAfter(20, options));
@@ -740,18 +741,16 @@ testsOnOneBroker("job pauses", { durable: true }, {
     }
   }),
 
-  "a pause takes back a failure that a step has reworded": onQueue(async (queue) => {
+  "a pause warns of a failure that a step has reworded": onQueue(async (queue) => {
+    using warnings = captureWarnings(/failed step "charge"/);
     let charges = 0;
     await using _ = queue.work((job) => {
-      const reworded = (name: string, run: Run) => job.step(name, () => run().catch(decline), ONCE);
       const charge = () => job.step("charge", () => ++charges > 1 || decline(), ONCE);
-      return reworded("order", () => reworded("pay", charge))
-        .catch(() => job.retryAfter(20, job.data ? { steps: ["order"] } : {}));
+      return job.step("pay", () => charge().catch(decline), ONCE).catch(() =>
+        job.retryAfter(20, warnings.texts.length > 0 ? { steps: ["pay", "charge"] } : {})
+      );
     });
-    for (const isNamed of [false, true]) {
-      charges = 0;
-      assertEquals(await (await queue.add(isNamed)).result(SOON), true);
-    }
+    assertEquals(await (await queue.add(0)).result(SOON), true);
   }),
 
   "a pause does not repeat a saga that a step has rethrown": onQueue(async (queue) => {
@@ -774,20 +773,20 @@ testsOnOneBroker("job pauses", { durable: true }, {
     assertEquals([calls, warnings.texts.length], [["hotel", "charge", "refund"], 1]);
   }),
 
-  "a step that keeps failing does not starve one that failed earlier": onQueue(async (queue) => {
-    let [charges, pauses] = [0, 0];
-    const handlers = plainAndNested(async (job) => {
-      const [{ status }] = await Promise.allSettled([
-        job.step("charge", () => ++charges > 1 || decline(), ONCE),
-        job.step("mail", () => sleep(20).then(decline), ONCE),
-      ]);
-      if (status === "rejected" && ++pauses < 5) await job.retryAfter(20);
-    });
+  "pauses for one failure do not repeat an ignored one beside it": onQueue(async (queue) => {
+    let [charges, mails] = [0, 0];
+    const handlers = plainAndNested((job) =>
+      Promise.all([
+        job.step("mail", () => (mails++, decline()), ONCE).catch(() => {}),
+        job.step("charge", () => ++charges > 3 || sleep(20).then(decline), ONCE)
+          .catch(() => job.retryAfter(20)),
+      ])
+    );
     for (const handler of handlers) {
-      [charges, pauses] = [0, 0];
-      await using _ = queue.work(handler);
+      [charges, mails] = [0, 0];
+      await using _ = queue.work((job) => handler(job).then(() => {}));
       await (await queue.add(0)).result(SOON);
-      assertEquals([charges, pauses], [2, 2]);
+      assertEquals([charges, mails], [4, 1]);
     }
   }),
 

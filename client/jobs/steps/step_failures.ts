@@ -158,17 +158,17 @@ export class StepFailures {
     return [...this.#all].filter((each) => each.call.outer === step && "callsBefore" in each);
   }
 
-  /** The failures inside the step of `failure` that have made its function throw in this run. */
-  causesOf({ call, error }: Failure): Failure[] {
-    const { threwAt } = this.#progressOf(call);
-    const rethrown = this.#causing(error).filter((each) => each.call.outer === call);
+  /** The failures inside the step of `failure` that seem to have made its function throw. */
+  causesOf(failure: Failure): Failure[] {
+    const { threwAt } = this.#progressOf(failure.call);
+    const rethrown = this.#rethrownBy(failure);
     return rethrown.length === 0 && threwAt ? [threwAt] : rethrown;
   }
 
-  /** The causes of `failure` that their callers cannot have compensated, and so on inwards. */
+  /** The failures that a step has rethrown and cannot have compensated, and so on inwards. */
   passedOnBy(failure: Failure): Failure[] {
     const { threwAt } = this.#progressOf(failure.call);
-    return this.causesOf(failure).filter((each) => each === threwAt || !this.isOvertaken(each))
+    return this.#rethrownBy(failure).filter((each) => each === threwAt || !this.isOvertaken(each))
       .flatMap((each) => [each, ...this.passedOnBy(each)]);
   }
 
@@ -189,6 +189,10 @@ export class StepFailures {
     return [...this.#all]
       .filter((each) => causing.includes(each) || !this.#isPassed(each))
       .map(({ entry }) => entry.name);
+  }
+
+  #rethrownBy({ call, error }: Failure): Failure[] {
+    return this.#causing(error).filter((each) => each.call.outer === call);
   }
 
   #progressOf(step: Call | undefined): Progress {

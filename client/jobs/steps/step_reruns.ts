@@ -33,22 +33,21 @@ export class StepReruns {
     this.#failures = failures;
   }
 
-  /**
-   * Takes back the `cause` of a pause in the handler or in `step`, and that function's other
-   * failures that no later call may have answered. `isDirect` if the pause has awaited no I/O.
-   */
-  takeUnnamed(step: Call | undefined, cause: Failure | undefined, isDirect: boolean): void {
-    for (const failure of this.#failures.receivedIn(step)) {
-      // The branch of a new failure may still be on its way to a compensation.
-      if (!failure.replayed || failure.ledTo || this.#failures.isOvertaken(failure)) continue;
-      if (!this.#doubtful.has(failure.entry.name)) this.#take(failure);
-    }
-    if (cause === undefined) return;
+  /** Takes back the failure that a pause responds to; `isDirect` if it has awaited no I/O. */
+  respond(cause: Failure, isDirect: boolean): void {
     const names = this.#take(cause);
     if (!isDirect) return;
     // The calls that a step's function makes from now on belong to its other branches.
     cause.hasPaused = true;
     this.#note(names);
+  }
+
+  /** Takes back the failures of the handler, or of `step`, that no later call may have answered. */
+  takeUnanswered(step: Call | undefined): void {
+    for (const failure of this.#failures.receivedIn(step)) {
+      if (failure.ledTo || this.#failures.isOvertaken(failure)) continue;
+      if (!this.#doubtful.has(failure.entry.name)) this.#take(failure);
+    }
   }
 
   /** Takes back the failures of the steps that a pause names. */
