@@ -32,7 +32,8 @@ export function testWith(
 
 /** Runs a program that must succeed; returns all its output. */
 export async function succeed(program: string, args: readonly string[]): Promise<string> {
-  const output = await new Deno.Command(program, { args: [...args], stdin: "null" }).output();
+  const env = { NO_COLOR: "1" };
+  const output = await new Deno.Command(program, { args: [...args], env, stdin: "null" }).output();
   const decoder = new TextDecoder();
   const printed = decoder.decode(output.stdout) + decoder.decode(output.stderr);
   assertEquals(output.code, 0, `${program} ${args.join(" ")}: ${printed}`);
