@@ -27,7 +27,7 @@ export interface Failure {
 }
 
 /** What the handler, or a step's function, has got and done so far. */
-interface Progress {
+interface CallerState {
   /** How many of its calls have settled. */
   settled: number;
   /** The value of `settled` when it last made a call with an effect. */
@@ -46,7 +46,7 @@ export class StepFailures {
   readonly #watches: [name: string, ErrorWatch][] = [];
   #calls = 0;
   /** By step; the key for the handler is `this`. */
-  readonly #progress = new WeakMap<object, Progress>();
+  readonly #states = new WeakMap<object, CallerState>();
   /** By call, how many calls of its caller had settled when it was made. */
   readonly #settledBefore = new WeakMap<Call, number>();
 
@@ -85,10 +85,10 @@ export class StepFailures {
     this.#calls++;
     this.#called.add(call.name);
     if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
-    const progress = this.#progressOf(call.outer);
-    const { settled, latest } = progress;
+    const state = this.#stateOf(call.outer);
+    const { settled, latest } = state;
     if (settled > 0) this.#settledBefore.set(call, settled);
-    if (call.hasEffect) progress.settledAtEffect = settled;
+    if (call.hasEffect) state.settledAtEffect = settled;
     if (latest !== undefined) (latest.ledTo ??= []).push(call);
     return latest;
   }
@@ -100,15 +100,15 @@ export class StepFailures {
 
   /** Notes that a call has settled, with `failure` if it threw. */
   settled({ outer }: Call, failure: Failure | undefined): void {
-    const progress = this.#progressOf(outer);
-    progress.settled++;
-    progress.latest = failure;
+    const state = this.#stateOf(outer);
+    state.settled++;
+    state.latest = failure;
     if (failure !== undefined) failure.callsBefore = this.#calls;
   }
 
   /** Notes that the function of `step` has thrown; `isDirect` if it comes from a failure. */
   thrown(step: Call, isDirect: boolean): void {
-    this.#progressOf(step).threwAt = isDirect ? this.latestIn(step, true) : undefined;
+    this.#stateOf(step).threwAt = isDirect ? this.latestIn(step, true) : undefined;
   }
 
   /** Whether `error` is, or was caused by, the failure of a call. */
@@ -143,14 +143,14 @@ export class StepFailures {
    * is not `isDirect` may have another reason, so it does not count a failure that was overtaken.
    */
   latestIn(step: Call | undefined, isDirect: boolean): Failure | undefined {
-    const { latest } = this.#progressOf(step);
+    const { latest } = this.#stateOf(step);
     if (latest?.ledTo?.some(({ state }) => state.is !== "loading")) return undefined;
     return latest && (isDirect || !this.isOvertaken(latest)) ? latest : undefined;
   }
 
   /** Whether the caller of the failed call has got an outcome since, and then caused an effect. */
   isOvertaken({ call }: Failure): boolean {
-    return this.#progressOf(call.outer).settledAtEffect > (this.#settledBefore.get(call) ?? 0);
+    return this.#stateOf(call.outer).settledAtEffect > (this.#settledBefore.get(call) ?? 0);
   }
 
   /** The failures that the handler, or the function of `step`, has got from its own calls. */
@@ -160,14 +160,14 @@ export class StepFailures {
 
   /** The failures inside the step of `failure` that seem to have made its function throw. */
   causesOf(failure: Failure): Failure[] {
-    const { threwAt } = this.#progressOf(failure.call);
+    const { threwAt } = this.#stateOf(failure.call);
     const rethrown = this.#rethrownBy(failure);
     return rethrown.length === 0 && threwAt ? [threwAt] : rethrown;
   }
 
   /** The failures that a step has rethrown and cannot have compensated, and so on inwards. */
   passedOnBy(failure: Failure): Failure[] {
-    const { threwAt } = this.#progressOf(failure.call);
+    const { threwAt } = this.#stateOf(failure.call);
     return this.#rethrownBy(failure).filter((each) => each === threwAt || !this.isOvertaken(each))
       .flatMap((each) => [each, ...this.passedOnBy(each)]);
   }
@@ -195,10 +195,10 @@ export class StepFailures {
     return this.#causing(error).filter((each) => each.call.outer === call);
   }
 
-  #progressOf(step: Call | undefined): Progress {
-    let progress = this.#progress.get(step ?? this);
-    if (!progress) this.#progress.set(step ?? this, progress = { settled: 0, settledAtEffect: 0 });
-    return progress;
+  #stateOf(step: Call | undefined): CallerState {
+    let state = this.#states.get(step ?? this);
+    if (!state) this.#states.set(step ?? this, state = { settled: 0, settledAtEffect: 0 });
+    return state;
   }
 
   /** Whether the handler has made any call since it got the error. */

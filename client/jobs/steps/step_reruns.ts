@@ -1,6 +1,7 @@
 // Which failed steps run again after `retryAfter` (spec/jobs.md §8). Rule: unless the pause names
-// it, a step does not run again if a stored call depends on its failure, because that call may have
-// compensated it. A replay that withholds the failure shows which calls depend on it.
+// it, a step does not run again if a later call may have compensated it. That is a call that
+// depends on the failure, as a replay without the failure shows. It is also any step that has
+// overtaken the failed one, unless the pause comes straight from the failure.
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { Call } from "./call_order.ts";
@@ -53,7 +54,7 @@ export class StepReruns {
   /** Takes back the failures of the steps that a pause names. */
   takeNamed(names: readonly string[]): void {
     for (const name of names) this.#named.add(name);
-    this.#takeNamed();
+    this.#takeFailuresOfNamed();
   }
 
   /**
@@ -80,7 +81,7 @@ export class StepReruns {
 
   /** Notes what the run's pauses have taken back, after all calls that may depend on that. */
   end(): void {
-    this.#takeNamed();
+    this.#takeFailuresOfNamed();
     this.#note([...this.#doubtful, ...this.#named]);
   }
 
@@ -98,7 +99,7 @@ export class StepReruns {
     return true;
   }
 
-  #takeNamed(): void {
+  #takeFailuresOfNamed(): void {
     for (const name of this.#named) {
       const failure = this.#failures.of(name);
       if (failure !== undefined) this.#take(failure);
